@@ -6,17 +6,13 @@ import "nines/model/dist"
 type Latency struct {
 	Steps []LatencyStep // each step comes after those that it consists of, and the last is the whole request
 
-	// Variants is set if the members of some groups differ in their latency. Steps then describes a request that the first
-	// member of each answers, and Variants every other combination. The best and the worst bracket the true latency.
-	Variants [][]LatencyStep
-
 	// Conflict is a clause that names a declared latency, and a dependency that is too slow to be a part of it. It is ""
 	// if there is none. A requirement with a conflict is never met. Help is a sentence that says how to resolve it.
 	Conflict, Help string
 }
 
-// A LatencyStep is one piece of a request. Only one of Law, Branch and Tries is set. A step with none of them takes
-// its Steps in sequence.
+// A LatencyStep is one piece of a request. Only one of Law, Branch, Tries and Shares is set. A step with none of them
+// takes its Steps in sequence.
 type LatencyStep struct {
 	Name  string // the component, service or network that the time is spent in; "" for a sequence or branch
 	Pos   Pos
@@ -25,6 +21,10 @@ type LatencyStep struct {
 	Law    dist.Law // the time of a step that has no Steps
 	Branch *Branch  // a request takes only one of the Steps
 	Tries  *Tries   // a request repeats its only step until a try succeeds
+
+	// Shares is set if one of the Steps answers, and the state of a group decides which. It holds their usual shares of
+	// the requests. The fastest and the slowest bracket the latency. If all have Tries, each try may go to another one.
+	Shares []float64
 
 	// Stalls is an upper bound on the share of requests that wait here for a hang, for a time that the step leaves out.
 	Stalls float64

@@ -103,16 +103,21 @@ func (f *stepFinder) lossStep(node int) int {
 	if n.Kind != model.Pool || n.Health.Wait() == 0 {
 		return f.step(node)
 	}
-	member := f.step(n.Children[0])
-	tries := f.poolTries(pool, member)
-	if deadline := n.Health.Deadline; deadline > 0 && deadline < float64(tries.Retry+1)*tries.Timeout {
-		tries = &model.Tries{Timeout: deadline, TimesOut: 1}
+	var steps []int
+	for _, member := range f.stepsOf(n.Children) {
+		tries := f.poolTries(pool, member)
+		if deadline := n.Health.Deadline; deadline > 0 && deadline < float64(tries.Retry+1)*tries.Timeout {
+			tries = &model.Tries{Timeout: deadline, TimesOut: 1}
+		}
+		if canFail(tries) {
+			tries.Exhausted = true
+			steps = append(steps, f.repeated(pool, member, tries))
+		}
 	}
-	if tries.TimesOut+tries.Rejected == 0 { // the errors are those of the service
+	if steps == nil { // the errors are those of the service
 		return f.step(node)
 	}
-	tries.Exhausted = true
-	return f.repeated(pool, member, tries)
+	return f.oneOf(steps, len(steps))
 }
 
 // outagesOf is like failuresOf, but leaves out the random errors and late answers that a caller of node could retry.
@@ -146,9 +151,16 @@ func (f *stepFinder) innerFailuresOf(node int) []timedFailure {
 		return slices.Clone(f.failuresOf(n.Children[0]))
 	case model.Called:
 		failures := slices.Clone(f.outagesOf(n.Children[0]))
-		if roundTrip, tries := f.callTries(node); tries.TimesOut+tries.Fails > 0 {
-			tries.Exhausted = true
-			failures = append(failures, timedFailure{nodes: []int{node}, steps: []int{f.repeated(node, roundTrip, tries)}})
+		roundTrip := f.roundTrip(node)
+		var steps []int
+		for _, tries := range f.callTries(node) {
+			if canFail(tries) {
+				tries.Exhausted = true
+				steps = append(steps, f.repeated(node, roundTrip, tries))
+			}
+		}
+		if steps != nil {
+			failures = append(failures, timedFailure{nodes: []int{node}, steps: []int{f.oneOf(steps, 1)}})
 		}
 		return failures
 	case model.Mix:

@@ -38,10 +38,8 @@ func (f *stepFinder) recordIncluded(node, step int) {
 	if f.refusal != nil || !f.declaresLatency(node) && len(service.Replicas) == 0 {
 		return
 	}
-	for len(f.steps[step].Steps) == 1 {
-		step = f.steps[step].Steps[0]
-	}
-	c := &Includer{service: f.written.Nodes[node].Name, Source: f.steps[step].Name, law: f.steps[step].Law}
+	source := f.sourceOf(step)
+	c := &Includer{service: f.written.Nodes[node].Name, Source: source.Name, law: source.Law}
 	if c.law == nil {
 		c.Source = f.written.NameOf(replicasAt(f.written, service.Replicas[0])[0])
 	}

@@ -75,37 +75,23 @@ func (a *Analysis) Steps(q *model.Requirement, quote func(name string) string) (
 	for node >= len(a.nodes) { // a standby that a later pass has wrapped
 		node = a.sys.Nodes[node].Children[0]
 	}
-	latency := &model.Latency{}
-	for variant, count := 0, 1; variant < count; variant++ {
-		f := a.newStepFinder(variant)
-		step := f.step(node)
-		if f.refusal != nil {
-			return nil, f.refusal
-		}
-		count = max(count, f.variants)
-		if variant == 0 {
-			latency.Steps = f.steps[:step+1]
-		} else {
-			latency.Variants = append(latency.Variants, f.steps[:step+1])
-		}
-		if c := f.findConflict(q, node); c != nil {
-			latency.Conflict, latency.Help = c.describe(quote)
-		}
-	}
-	return latency, nil
-}
-
-func (a *Analysis) newStepFinder(variant int) *stepFinder {
-	return &stepFinder{
+	f := &stepFinder{
 		Analysis: a,
 		written:  &model.System{Parts: a.sys.Parts, Nodes: a.nodes, Answers: a.sys.Answers},
 		stepOf:   map[int]int{},
 		shapeOf:  map[string]int{},
-		variant:  variant,
-		variants: 1,
 
 		failures:   map[int][]timedFailure{},
 		hangShares: map[int]float64{},
 		includers:  map[int]*Includer{},
 	}
+	step := f.step(node)
+	if f.refusal != nil {
+		return nil, f.refusal
+	}
+	latency := &model.Latency{Steps: f.steps[:step+1]}
+	if c := f.findConflict(q, node); c != nil {
+		latency.Conflict, latency.Help = c.describe(quote)
+	}
+	return latency, nil
 }

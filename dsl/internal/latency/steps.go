@@ -16,9 +16,6 @@ import (
 // maxTimedRetries limits the retries of a call whose latency is needed. Each takes a convolution.
 const maxTimedRetries = 100
 
-// maxVariants limits model.Latency.Variants. Each takes a calculation of its own.
-const maxVariants = 32
-
 // A stepFinder holds the state of Analysis.Steps.
 type stepFinder struct {
 	*Analysis
@@ -29,9 +26,6 @@ type stepFinder struct {
 	shapeOf map[string]int // by a description of a step without its names
 	caller  string         // the innermost service on the way to the current node; "" if there is none
 	refusal *Refusal       // the first one; the steps are meaningless after it
-
-	variant  int // selects a member of each group whose latencies differ, with one digit for each group
-	variants int // the number of combinations in the groups so far
 
 	failures   map[int][]timedFailure // by node: the results of outagesOf
 	hangShares map[int]float64        // by node: the results of hangShare
@@ -47,7 +41,7 @@ func (f *stepFinder) add(s model.LatencyStep) int {
 		inner = append(inner, f.shapes[step])
 		stalls += f.stalls[step]
 	}
-	key := fmt.Sprint(inner, s.Branch)
+	key := fmt.Sprint(inner, s.Branch, s.Shares)
 	if s.Law != nil {
 		key = lower.TimeoutKey(0, []dist.Law{s.Law})
 	}
@@ -157,7 +151,7 @@ func (f *stepFinder) newStep(node int) int {
 		if spare := model.ParseName(n.Name); spare.Role == model.StartRole {
 			return f.refuse(node, "the alternative `%s` starts on demand", spare.Declared)
 		}
-		return f.common(node, f.stepsOf(n.Children))
+		return f.common(node, f.stepsOf(n.Children), len(lower.UsualMembers(n)))
 	case model.Called:
 		return f.callStep(node)
 	case model.Tolerant:
@@ -198,7 +192,7 @@ func (f *stepFinder) serviceStep(node int, service Service) int {
 	for _, replicas := range service.Replicas {
 		steps = append(steps, f.stepsOf(replicasAt(f.written, replicas))...)
 	}
-	return f.common(node, steps)
+	return f.common(node, steps, len(steps))
 }
 
 // declaresLatency reports whether a service has an `answers in` of its own.
@@ -247,31 +241,6 @@ func replicasAt(sys *model.System, node int) []int {
 		return called
 	}
 	return []int{node}
-}
-
-// common returns the step that all replicas at node have. If they differ, it returns that of the current variant.
-func (f *stepFinder) common(node int, replicas []int) int {
-	switch name := f.written.NameOf(node); {
-	case f.haveSameLatency(replicas):
-		return f.mostStalled(replicas)
-	case slices.ContainsFunc(replicas, f.hasBranch):
-		return f.refuse(node, "each replica of `%s` chooses between branches with `else`, `mix` or `hits`", name)
-	}
-	var distinct []int
-	for _, step := range replicas {
-		if i := slices.IndexFunc(distinct, func(other int) bool { return f.shapes[other] == f.shapes[step] }); i >= 0 {
-			distinct[i] = f.mostStalled([]int{distinct[i], step})
-		} else {
-			distinct = append(distinct, step)
-		}
-	}
-	if f.variants*len(distinct) > maxVariants {
-		return f.refuseWith(node, "too many replicas have different latencies",
-			fmt.Sprintf("For the worst case, give every replica of `%s` the `answers in` of the slowest.", f.written.NameOf(node)))
-	}
-	chosen := distinct[f.variant/f.variants%len(distinct)]
-	f.variants *= len(distinct)
-	return chosen
 }
 
 // mostStalled returns the first of the steps in which hangs may delay the most requests.
@@ -349,32 +318,31 @@ func (f *stepFinder) withStalls(step int, share float64) int {
 // poolStep returns the step for a pool. Its timeout and deadline act as in poolTimer.outcome.
 func (f *stepFinder) poolStep(node int) int {
 	n := &f.written.Nodes[node]
-	step := f.common(node, f.stepsOf(n.Children))
+	members := f.stepsOf(n.Children)
 	timeout := n.Health.Wait()
 	if timeout == 0 || f.refusal != nil {
-		return step
+		return f.common(node, members, len(members))
 	}
-	isUnlike := func(member int) bool { return !f.graph.AnswerAlike(member, n.Children[0]) }
-	if n.Retry > 0 && slices.ContainsFunc(n.Children, isUnlike) { // No single member brackets a request that tries several.
-		return f.refuseWith(node, "a retry after a timeout goes to a replica with another latency or error rate",
-			"For the nearest model, give every replica the `answers in` and `errors` of the worst.")
-	}
-	tries := f.poolTries(node, step)
-	if tries.Retry == 0 {
-		tries = &model.Tries{Timeout: timeout}
-	}
+	first := &model.Tries{Retry: min(n.Retry, len(members)-1), Timeout: timeout}
 	stalls := 0.0
-	if !f.addPauses(tries, n.Children, n.Health, f.steps[step].Law, timeout) {
+	if !f.addPauses(first, n.Children, n.Health, f.steps[members[0]].Law, timeout) {
 		stalls = f.hangShare(node)
 	}
-	step = f.repeated(node, step, tries)
-	if n.Health.Deadline > timeout && tries.Pauses == nil { // with pauses there is one try, which ends in time
+	for i, member := range members {
+		tries := first
+		if tries.Retry > 0 {
+			tries = f.poolTries(node, member)
+		}
+		members[i] = f.repeated(node, member, tries)
+	}
+	step := f.oneOf(members, len(members))
+	if n.Health.Deadline > timeout && first.Pauses == nil { // with pauses there is one try, which ends in time
 		step = f.repeated(node, step, &model.Tries{Timeout: n.Health.Deadline})
 	}
 	return f.withStalls(step, stalls)
 }
 
-// poolTries describes the tries of a pool that has a timeout. member is the step of its members.
+// poolTries describes the tries of a pool that has a timeout. It takes all members to be like the step member.
 func (f *stepFinder) poolTries(pool, member int) *model.Tries {
 	n := &f.written.Nodes[pool]
 	law := f.steps[member].Law
@@ -393,52 +361,76 @@ func (f *stepFinder) callStep(node int) int {
 	n := &f.written.Nodes[node]
 	callee := n.Children[0]
 	name := f.written.NameOf(callee)
-	roundTrip, tries := f.callTries(node)
+	roundTrip := f.roundTrip(node)
+	all := f.callTries(node)
+	tries := all[0]
 	switch {
-	case slices.ContainsFunc(f.graph.TimedCalls, func(c lower.TimedCall) bool { return c.Node == node && c.Members != nil }):
-		return f.refuseWith(node, fmt.Sprintf("the call has a `timeout`, and the members of `%s` have different latencies", name),
-			"For the worst case, give every member the `answers in` of the slowest.")
-	case tries.Timeout > 0 && f.written.AnswersIn(callee) == nil:
+	case tries.Timeout > 0 && f.written.AnswersIn(callee) == nil && !f.graph.TimesMembers(node):
 		return f.refuse(node, "the call has a `timeout`, but `%s` has no `answers in`", name)
 	case tries.Timeout == 0 && tries.Retry > 0 && tries.TimesOut > 0:
 		return f.refuseWith(node, fmt.Sprintf("the call to `%s` can be lost and retried, but has no `timeout`", name),
 			fmt.Sprintf("Add the `timeout` of the call, or add `answers in` to `%s`.", f.caller))
-	case tries.Timeout == 0 && (tries.Retry == 0 || n.Call.Errors.P == 0):
+	case tries.Timeout == 0 && (tries.Retry == 0 || !slices.ContainsFunc(all, canFail)):
 		return roundTrip
 	}
 	stalls := 0.0
 	if tries.Timeout > 0 && !f.addPauses(tries, []int{callee}, nil, f.written.AnswersIn(callee), lower.WaitAtCallee(f.sys, n.Call)) {
 		stalls = f.hangShare(callee)
 	}
-	return f.withStalls(f.repeated(node, roundTrip, tries), stalls)
+	if tries.Retry == 0 { // the losses do not change the time of a success
+		all = all[:1]
+	}
+	var steps []int
+	for _, tries := range all {
+		steps = append(steps, f.repeated(node, roundTrip, tries))
+	}
+	return f.withStalls(f.oneOf(steps, 1), stalls)
 }
 
-// callTries returns the step for one try of a Called node, and a description of its tries.
-func (f *stepFinder) callTries(node int) (roundTrip int, tries *model.Tries) {
+// roundTrip returns the step for one try of a Called node.
+func (f *stepFinder) roundTrip(node int) int {
 	n := &f.written.Nodes[node]
-	call := n.Call
-	roundTrip = f.step(n.Children[0])
-	answered := model.Prob{P: 1} // the answer to a try arrives in time, even if it is an error
-	if call.Network != model.None {
-		network := &f.sys.Networks[call.Network]
-		if network.Loss.P > 0 {
-			answered = network.Loss.Not().And(network.Loss.Not())
+	withDelays := func(step int) int {
+		if n.Call.Network == model.None || f.sys.Networks[n.Call.Network].Delay == nil {
+			return step
 		}
-		if network.Delay != nil {
-			f.UsedDelays[call.Network] = true
-			delay := f.add(model.LatencyStep{Name: network.Name, Pos: network.Pos, Law: network.Delay})
-			roundTrip = f.sequence(delay, roundTrip, delay)
-		}
+		f.UsedDelays[n.Call.Network] = true
+		network := &f.sys.Networks[n.Call.Network]
+		delay := f.add(model.LatencyStep{Name: network.Name, Pos: network.Pos, Law: network.Delay})
+		return f.sequence(delay, step, delay)
 	}
-	if call.Late.P > 0 {
-		answered = answered.And(call.Late.Not())
+	callee := f.step(n.Children[0])
+	if f.timeouts[node] == 0 || f.steps[callee].Shares == nil {
+		return withDelays(callee)
 	}
-	tries = &model.Tries{Retry: call.Retry, Timeout: f.timeouts[node]}
-	tries.TimesOut = answered.Q
-	tries.Fails = answered.P * call.Errors.P
-	tries.Succeeds = answered.P - tries.Fails
-	return roundTrip, tries
+	// The bounds are closer if each member loses its own late answers.
+	return f.eachMember(callee, func(member int) int {
+		return f.repeated(node, withDelays(member), &model.Tries{Timeout: f.timeouts[node]})
+	})
 }
+
+// callTries describes the usual tries of a Called node, followed by the extremes if the members of its callee differ.
+func (f *stepFinder) callTries(node int) (all []*model.Tries) {
+	usual := f.written.Nodes[node].Call
+	for _, call := range append([]model.Call{*usual}, f.graph.ExtremeCalls(node, usual)...) {
+		answered := model.Prob{P: 1} // the answer to a try arrives in time, even if it is an error
+		if call.Network != model.None && f.sys.Networks[call.Network].Loss.P > 0 {
+			arrives := f.sys.Networks[call.Network].Loss.Not()
+			answered = arrives.And(arrives)
+		}
+		if call.Late.P > 0 {
+			answered = answered.And(call.Late.Not())
+		}
+		tries := &model.Tries{Retry: usual.Retry, Timeout: f.timeouts[node]}
+		tries.TimesOut = answered.Q
+		tries.Fails = answered.P * call.Errors.P
+		tries.Succeeds = answered.P - tries.Fails
+		all = append(all, tries)
+	}
+	return all
+}
+
+func canFail(tries *model.Tries) bool { return tries.TimesOut+tries.Fails+tries.Rejected > 0 }
 
 // repeated returns a step that tries the given step as the call or pool at node does.
 func (f *stepFinder) repeated(node, step int, tries *model.Tries) int {

@@ -106,7 +106,7 @@ func (l *Graph) lateOnAverage(call, node int) model.Prob {
 		settings := l.sys.Nodes[call].Call
 		return l.lateAnswer(call, node, l.delayOf(settings), settings.Timeout)
 	}
-	return meanShare(l.usualMembers(node), func(member int) model.Prob { return l.lateOnAverage(call, member) })
+	return meanShare(UsualMembers(&l.sys.Nodes[node]), func(member int) model.Prob { return l.lateOnAverage(call, member) })
 }
 
 // TimeoutKey returns a map key that identifies a timeout and a list of distributions with their parameters.

@@ -22,9 +22,8 @@ func meanShare(members []int, shareOf func(member int) model.Prob) (mean model.P
 	return mean
 }
 
-// usualMembers returns the members that an average includes. Of a standby that fails back, that is only the first.
-func (l *Graph) usualMembers(group int) []int {
-	n := &l.sys.Nodes[group]
+// UsualMembers returns the members that an average includes. Of a standby that fails back, that is only the first.
+func UsualMembers(n *model.Node) []int {
 	if n.Kind == model.Standby && n.Waiting.Returns {
 		return n.Children[:1]
 	}
@@ -86,7 +85,7 @@ func (l *Graph) markAveragedErrors() {
 			}
 			s := l.errorSpread(group, l.lossyCalls[n.Call])
 			above := l.nodesAbove(func(other int) bool { return other == node || l.sys.Original(other) == l.sys.Original(node) })
-			errors := spreadOf(meanShare(l.usualMembers(group), l.errorsOf), l.memberErrors(group), func(rate model.Prob) float64 {
+			errors := spreadOf(l.usualErrors(group), l.memberErrors(group), func(rate model.Prob) float64 {
 				return float64(1+n.Call.Retry) * rate.P
 			})
 			overloaded := l.aboveLoadsFrom(node, above, errors.more)
@@ -115,6 +114,10 @@ func (l *Graph) aboveLoadsFrom(call int, callers map[int]bool, more float64) map
 	})
 }
 
+func (l *Graph) usualErrors(group int) model.Prob {
+	return meanShare(UsualMembers(&l.sys.Nodes[group]), l.errorsOf)
+}
+
 func (l *Graph) memberErrors(group int) (rates []model.Prob) {
 	for _, member := range l.sys.Nodes[group].Children {
 		rates = append(rates, l.errorsOf(member))
@@ -124,7 +127,7 @@ func (l *Graph) memberErrors(group int) (rates []model.Prob) {
 
 // errorSpread returns the spread of a call from the errors of one group among its sources.
 func (l *Graph) errorSpread(group int, c lossyCall) *spread {
-	return spreadOf(meanShare(l.usualMembers(group), l.errorsOf), l.memberErrors(group), func(rate model.Prob) float64 {
+	return spreadOf(l.usualErrors(group), l.memberErrors(group), func(rate model.Prob) float64 {
 		var losses []model.Call
 		for _, source := range c.sources {
 			tries := l.fewestReached(source)
@@ -137,4 +140,65 @@ func (l *Graph) errorSpread(group int, c lossyCall) *spread {
 		call := withLosses(c.own, losses)
 		return l.sys.Through(&call).Q
 	})
+}
+
+// TimesMembers reports whether the timeout of a call applies to the latency of each member of its callee.
+func (l *Graph) TimesMembers(call int) bool {
+	_, isCovered := l.coveredPools[call]
+	return isCovered || slices.ContainsFunc(l.TimedCalls, func(c TimedCall) bool { return c.Node == call && c.Members != nil })
+}
+
+// ExtremeCalls returns the call at a node with each combination of the fewest and the most errors and late answers
+// that unequal members can give it. It returns nil if the members are alike.
+func (l *Graph) ExtremeCalls(node int, call *model.Call) []model.Call {
+	c, isLossy := l.lossyCalls[call]
+	if !isLossy {
+		c.own = *call
+	}
+	own := []model.Call{c.own}
+	for _, late := range l.lateByMember[node] {
+		own = append(own, model.Call{Errors: c.own.Errors, Late: late})
+	}
+	best, worst := extremeLosses(own)
+	for _, source := range c.sources {
+		least, most := extremeLosses(l.lossesByMember(source))
+		addLoss(&best, least)
+		addLoss(&worst, most)
+	}
+	if best == worst {
+		return nil
+	}
+	mostErrors, mostLate := best, best
+	mostErrors.Errors = worst.Errors
+	mostLate.Late = worst.Late
+	return []model.Call{best, mostErrors, mostLate, worst}
+}
+
+// lossesByMember returns the usual loss of s, and those that unequal members can give a request with all its tries.
+func (l *Graph) lossesByMember(s lossSource) []model.Call {
+	usual := s.byTries[len(s.byTries)-1]
+	losses := []model.Call{usual}
+	for _, state := range s.states {
+		if len(state.byTries) == s.tries {
+			losses = append(losses, state.byTries[s.tries-1])
+		}
+	}
+	if l.averagedErrors[s.node] {
+		for _, rate := range l.memberErrors(s.node) {
+			losses = append(losses, model.Call{Errors: model.ProbOf(math.Pow(rate.P, float64(s.tries))), Late: usual.Late})
+		}
+	}
+	return losses
+}
+
+// extremeLosses returns the first of the losses with the fewest errors and late answers among them, and with the most.
+func extremeLosses(losses []model.Call) (least, most model.Call) {
+	byErrors := func(a, b model.Call) int { return cmp.Compare(a.Errors.P, b.Errors.P) }
+	byLate := func(a, b model.Call) int { return cmp.Compare(a.Late.P, b.Late.P) }
+	least, most = losses[0], losses[0]
+	least.Errors = slices.MinFunc(losses, byErrors).Errors
+	least.Late = slices.MinFunc(losses, byLate).Late
+	most.Errors = slices.MaxFunc(losses, byErrors).Errors
+	most.Late = slices.MaxFunc(losses, byLate).Late
+	return least, most
 }

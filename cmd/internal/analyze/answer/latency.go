@@ -112,6 +112,10 @@ func judgeLatency(q *model.Requirement, c *latency.Calculation, results []model.
 	found := c.Answer(down)
 	v := judgeValue(q, found.Value)
 	v.Open = v.Open && !isExact // no simulation narrows the bounds of a convolution
+	if v.Status == model.Undecided && found.DependsOnMembers {
+		v.Reason = "it depends on which replicas answer, because their latencies or error rates differ"
+		v.Help = "Give the service its measured latency with `answers in`."
+	}
 	return v, found
 }
 

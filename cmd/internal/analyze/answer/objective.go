@@ -23,7 +23,7 @@ func (d *decider) decideObjective(ctx context.Context, v *model.Verdict) error {
 	case q.IsAboutLoss():
 		found, err = d.dataLoss(ctx, q)
 	case q.Latency != nil:
-		found, err = d.answersOfMembers(ctx, q)
+		found, err = d.answers(ctx, q)
 	case q.Survives != nil:
 		found, err = d.withShiftedLimits(ctx, q, (*decider).drill)
 	default:

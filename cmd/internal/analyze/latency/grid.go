@@ -96,16 +96,21 @@ func (g grid) tidy(s spread) spread {
 			atoms = append(atoms, a)
 		}
 	}
+	s.atoms = atoms
 	if len(atoms) <= maxAtoms {
-		return spread{atoms: atoms, cells: s.cells}
+		return s
 	}
-	if s.cells == nil {
-		s.cells = make([]float64, g.size())
+	return spread{cells: g.rounded(s)}
+}
+
+// rounded returns a copy of the cells of s that includes its atoms.
+func (g grid) rounded(s spread) []float64 {
+	cells := make([]float64, g.size())
+	copy(cells, s.cells)
+	for _, a := range s.atoms {
+		cells[g.cellOf(a.time)] += a.weight
 	}
-	for _, a := range atoms {
-		s.cells[g.cellOf(a.time)] += a.weight
-	}
-	return spread{cells: s.cells}
+	return cells
 }
 
 // addShifted adds weight times from to cells, shift points later. It returns cells, which it allocates if necessary.

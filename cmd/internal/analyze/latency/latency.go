@@ -39,6 +39,8 @@ type Answer struct {
 	Value        model.Value // of model.Answered
 	Slow, Failed float64
 
+	DependsOnMembers bool // most of the range of Value lies between the best and the worst members of some groups
+
 	slowByRoute []float64 // the shares of all requests
 }
 
@@ -68,10 +70,13 @@ func New(sys *model.System, q *model.Requirement) (*Calculation, error) {
 // Answer returns the answer, given the unavailability of each target of c.System.
 func (c *Calculation) Answer(down []model.Value) Answer {
 	a := Answer{Failed: down[0].Value}
-	times := c.slowShares(down)
+	times, size := c.slowShares(down)
+	extremes := c.extremeShares(times, size)
+	widthOfMembers := 0.0
 	var lows, middles, highs []float64 // by route: the share of its requests that are slow
 	for i, r := range c.routes {
-		bounds := c.withDrawnMixes(r, times[i], down)
+		bounds := c.withDrawnMixes(r, extremes[i], down)
+		widthOfMembers += r.weight(down).Value * (extremes[i].width() - times[i].width())
 		lows = append(lows, bounds.low)
 		middles = append(middles, times[i].middle())
 		highs = append(highs, bounds.high)
@@ -88,11 +93,13 @@ func (c *Calculation) Answer(down []model.Value) Answer {
 		late.High = clamp(late.High + count*c.steps[step].Stalls)
 	}
 	a.Value = valueOf(late, down)
+	a.DependsOnMembers = widthOfMembers > (late.High-late.Low)/2
 	return a
 }
 
 // slowShares returns for each route the share of its requests that are slow, if its mixes are drawn by their shares.
-func (c *Calculation) slowShares(down []model.Value) []interval {
+// So are the members of groups. It also returns the size of its grid.
+func (c *Calculation) slowShares(down []model.Value) ([]interval, int) {
 	for size := firstGrid; ; size *= refinement {
 		t := newTimer(c.steps, size)
 		var shares []interval
@@ -102,11 +109,11 @@ func (c *Calculation) slowShares(down []model.Value) []interval {
 			slow := t.slow(len(c.steps)-1, r.choice, c.limit)
 			shares = append(shares, slow)
 			weight := r.weight(down).Value
-			width += weight * (slow.high - slow.low)
+			width += weight * slow.width()
 			late += weight * slow.low
 		}
 		if width <= wantedWidth*late || size == lastGrid || t.work*refinement > maxWork {
-			return shares
+			return shares, size
 		}
 	}
 }
@@ -122,7 +129,7 @@ func (c *Calculation) withDrawnMixes(r route, slow interval, down []model.Value)
 	for step := range c.drawn {
 		slowest[step] = allBranches
 	}
-	worst := newTimer(c.steps, firstGrid).slow(len(c.steps)-1, slowest, c.limit).high
+	worst := newExtremeTimer(c.steps, firstGrid).slow(len(c.steps)-1, slowest, c.limit).high
 	kept := r.weight(down).Low / r.share
 	if kept <= 0 {
 		return interval{high: worst}

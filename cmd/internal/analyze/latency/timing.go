@@ -20,6 +20,8 @@ type interval struct{ low, high float64 }
 
 func (i interval) middle() float64 { return (i.low + i.high) / 2 }
 
+func (i interval) width() float64 { return i.high - i.low }
+
 // A choice gives, for some steps with a Branch, the position of the branch that a request takes. The other branches
 // of a mix are drawn by their shares.
 type choice map[int]int
@@ -34,6 +36,8 @@ type timer struct {
 	branches []bool                // by step: it has a Branch, or consists of a step that does
 	spreads  map[stepOnGrid]spread // of the steps without branches
 	late     map[int]interval      // by step with Tries: the share of its round trips that exceed the timeout
+
+	isExtreme bool // see newExtremeTimer
 }
 
 type stepOnGrid struct {
@@ -65,7 +69,7 @@ func (c choice) taken(steps []model.LatencyStep, step int) (inner []int, inSeque
 	if isChosen && position != allBranches {
 		return s.Steps[position : position+1], true
 	}
-	return s.Steps, isChosen || s.Branch == nil && s.Tries == nil && s.Law == nil
+	return s.Steps, isChosen || s.Branch == nil && s.Tries == nil && s.Law == nil && s.Shares == nil
 }
 
 // slow returns the probability that a step takes longer than limit.
@@ -162,10 +166,10 @@ func (t *timer) spreadOf(step int, c choice, g grid, chosen map[int]spread) spre
 		}
 	case s.Law != nil:
 		result = g.draw(s.Law)
-	case s.Tries != nil && s.Tries.Exhausted:
-		result = exhausted(g, t.inTime(step, g, t.spreadOf(inner[0], c, g, chosen)), s.Tries)
+	case s.Shares != nil:
+		result = t.ofMembers(s, c, g, chosen)
 	case s.Tries != nil:
-		result = retried(g, t.inTime(step, g, t.spreadOf(inner[0], c, g, chosen)), s.Tries)
+		result = t.tryOf(step, c, g, chosen).repeated(g, s.Tries)
 		if s.Tries.Pauses != nil {
 			result = paused(g, result, s.Tries.Pauses)
 		}
@@ -206,46 +210,59 @@ func (t *timer) inTime(step int, g grid, roundTrip spread) spread {
 	return at(0, 1)
 }
 
-// retried returns the distribution of the time until a try succeeds, given that one does.
-func retried(g grid, roundTrip spread, tries *model.Tries) spread {
-	if tries.Retry == 0 || tries.Succeeds == 0 {
-		return roundTrip
+// A try holds the distributions of the time of one try, each given its outcome.
+type try struct {
+	succeeds, fails float64 // the probabilities
+
+	failure spread // of a failed try that is retried
+	last    spread // of the try that ends the request: a success, or a failure if the tries are exhausted
+}
+
+// tryOf returns one try of a step with Tries.
+func (t *timer) tryOf(step int, c choice, g grid, chosen map[int]spread) try {
+	tries := *t.steps[step].Tries
+	roundTrip := t.inTime(step, g, t.spreadOf(t.steps[step].Steps[0], c, g, chosen))
+	x := try{succeeds: tries.Succeeds, fails: tries.Rejected + tries.TimesOut + tries.Fails, last: roundTrip}
+	if x.fails == 0 {
+		return x
 	}
-	failedTry := timeOfFailedTry(g, roundTrip, *tries)
-	through := -math.Expm1(float64(tries.Retry+1) * math.Log1p(-tries.Succeeds))
+	failure := func(rejected, timesOut, fails float64) spread {
+		withoutAnswer := g.mix(at(0, rejected/x.fails), at(tries.Timeout, 1), timesOut/x.fails)
+		return g.mix(withoutAnswer, roundTrip, fails/x.fails)
+	}
+	x.failure = failure(tries.Rejected, tries.TimesOut, tries.Fails)
+	if !tries.Exhausted {
+		return x
+	}
+	x.last = x.failure
+	if tries.Rejected > 0 && tries.Rejected < 1 { // An error that is not retried takes as long as an answer.
+		timesOut := tries.TimesOut / (1 - tries.Rejected)
+		x.last = failure(0, timesOut, max(0, x.fails-timesOut))
+	}
+	return x
+}
+
+// repeated returns the distribution of the time of all tries, given that one succeeds, or that they are exhausted.
+func (x try) repeated(g grid, tries *model.Tries) spread {
+	if tries.Exhausted || tries.Retry == 0 {
+		total := x.last
+		for range tries.Retry {
+			total = g.sum(total, x.failure)
+		}
+		return total
+	}
+	succeeds := max(x.succeeds, negligible)
+	through := -math.Expm1(float64(tries.Retry+1) * math.Log1p(-succeeds))
+	failedTry := g.mix(spread{}, x.failure, x.fails)
 	var wait spread // the time before the last try
-	failed := at(0, tries.Succeeds/through)
-	for try := 0; ; try++ {
+	failed := at(0, succeeds/through)
+	for count := 0; ; count++ {
 		wait = g.mix(wait, failed, 1)
-		if try == tries.Retry || failed.total() < negligible {
-			return g.sum(wait, roundTrip)
+		if count == tries.Retry || failed.total() < negligible {
+			return g.sum(wait, x.last)
 		}
 		failed = g.sum(failed, failedTry)
 	}
-}
-
-// timeOfFailedTry returns the distribution of the time of one try. Its total is the probability that the try fails.
-func timeOfFailedTry(g grid, roundTrip spread, tries model.Tries) spread {
-	withoutAnswer := g.mix(at(0, tries.Rejected), at(tries.Timeout, 1), tries.TimesOut)
-	return g.mix(withoutAnswer, roundTrip, tries.Fails)
-}
-
-// exhausted returns the distribution of the time of all tries, given that they all fail. An error that is not retried
-// takes as long as an answer.
-func exhausted(g grid, roundTrip spread, tries *model.Tries) spread {
-	fails := tries.Rejected + tries.TimesOut + tries.Fails
-	last := *tries
-	if tries.Rejected > 0 && tries.Rejected < 1 {
-		last.TimesOut = tries.TimesOut / (1 - tries.Rejected)
-		last.Fails = max(0, fails-last.TimesOut)
-		last.Rejected = 0
-	}
-	failedTry := g.mix(spread{}, timeOfFailedTry(g, roundTrip, *tries), 1/fails)
-	total := g.mix(spread{}, timeOfFailedTry(g, roundTrip, last), 1/fails)
-	for range tries.Retry {
-		total = g.sum(total, failedTry)
-	}
-	return total
 }
 
 // paused returns the distribution of the time of a successful request that may first wait for the end of a hang. By
