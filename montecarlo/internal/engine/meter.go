@@ -1,10 +1,7 @@
 package engine
 
 import (
-	"cmp"
 	"math"
-	"slices"
-	"sort"
 
 	"nines/model"
 )
@@ -12,22 +9,27 @@ import (
 // A meter finds how much of an interval lies within the hours of a target. It remembers the last interval, because most
 // ledgers of a system share one meter.
 type meter struct {
-	hours     *model.Hours
-	busyHours *model.Hours     // the times within both hours and the hours of the target's Traffic
-	steps     *model.RateSteps // of that Traffic
+	hours   *model.Hours
+	ofHours weekPart
 
-	ofHours, ofBusyHours weekPart
+	rates   []weekRate // of the target's Traffic, from the start of the week to its end; nil without one
+	step    int        // the index in rates at which the last interval began
+	perWeek float64    // the requests of a week within hours
 
 	start, length  float64 // of the last interval
-	time, busyTime float64 // its seconds within hours and within busyHours
-	requests       float64 // with steps: its requests within hours
+	time, requests float64 // its seconds and its requests within hours
 }
+
+// A weekRate is a part of the week with a constant number of requests per second.
+type weekRate struct{ from, to, rate float64 }
 
 func newMeter(t *model.Target) *meter {
 	m := &meter{hours: t.Hours}
-	if t.Traffic != nil {
-		m.busyHours = commonHours(t.Hours, t.Traffic.Hours)
-		m.steps = t.Traffic.Steps
+	for from := 0.0; t.Traffic != nil && from < model.Week; {
+		rate, until := t.Traffic.Rate(from)
+		m.rates = append(m.rates, weekRate{from: from, to: min(until, model.Week), rate: rate})
+		m.perWeek += rate * TimeWithin(t.Hours, from, min(until, model.Week)-from)
+		from = until
 	}
 	return m
 }
@@ -37,46 +39,38 @@ func (m *meter) measure(start, length float64) {
 	m.start = start
 	m.length = length
 	m.time = m.ofHours.timeWithin(m.hours, start, length)
-	m.busyTime = m.ofBusyHours.timeWithin(m.busyHours, start, length)
 	// An interval outside the hours may overlap them by a rounding error. An overlap counts as real if it is longer
 	// than WeekTolerance, or if it is more than half of the interval.
 	if m.time <= min(WeekTolerance, length/2) {
 		m.time = 0
 	}
-	if m.steps != nil {
-		weeks := math.Floor(length / model.Week)
-		m.requests = m.requestsIn(start, length-weeks*model.Week)
-		if weeks > 0 {
-			m.requests += weeks * m.requestsIn(0, model.Week)
-		}
+	m.requests = m.time
+	if m.rates == nil {
+		return
 	}
+	if start < m.rates[m.step].from {
+		m.step = 0
+	}
+	for m.step < len(m.rates)-1 && start >= m.rates[m.step].to {
+		m.step++
+	}
+	if now := m.rates[m.step]; start+length <= now.to {
+		m.requests *= now.rate
+		return
+	}
+	weeks := math.Floor(length / model.Week)
+	m.requests = weeks*m.perWeek + m.requestsIn(start, length-weeks*model.Week)
 }
 
-// requestsIn adds up m.steps over an interval that begins at start, a time of the week.
+// requestsIn adds up m.rates over an interval that begins at start, a time within m.step.
 func (m *meter) requestsIn(start, length float64) (requests float64) {
-	times := m.steps.Times
-	for step := sort.Search(len(times), func(i int) bool { return times[i] > start }) - 1; length > 0; {
-		next := (step + 1) % len(times)
-		seconds := min(length, cmp.Or(times[next], model.Week)-start)
-		requests += m.steps.Rates[step] * TimeWithin(m.hours, start, seconds)
+	for step := m.step; length > 0; start = m.rates[step].from {
+		seconds := min(length, m.rates[step].to-start)
+		requests += m.rates[step].rate * TimeWithin(m.hours, start, seconds)
 		length -= seconds
-		start = times[next]
-		step = next
+		step = (step + 1) % len(m.rates)
 	}
 	return requests
-}
-
-// commonHours returns the times that lie within both a and b. nil means the whole week.
-func commonHours(a, b *model.Hours) *model.Hours {
-	if a == nil {
-		return b
-	}
-	if b == nil {
-		return a
-	}
-	// Others returns the complement. The intersection is the complement of the union of the complements.
-	outsideEither := model.NewHours(slices.Concat(a.Others().Spans, b.Others().Spans)...)
-	return outsideEither.Others()
 }
 
 // TimeWithin returns how many seconds of an interval lie within h. The interval begins at start, a time of the week,
