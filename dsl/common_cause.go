@@ -2,9 +2,12 @@ package dsl
 
 import (
 	"cmp"
+	"fmt"
 	"math"
+	"reflect"
 	"slices"
 
+	"nines/dsl/internal/diag"
 	"nines/model"
 	"nines/model/dist"
 )
@@ -15,6 +18,42 @@ import (
 // maxRateRatio limits how much the failure rates under one common cause may differ. Beyond it, a share of the lowest rate
 // would be far less than the written share of the others. It was chosen, not derived.
 const maxRateRatio = 3
+
+// unlikeParts returns two of the parts that do not fail alike, or nil.
+func (b *builder) unlikeParts(parts []int) (one, other *model.Part) {
+	var declarations []*model.Part
+	for _, part := range parts {
+		p := &b.sys.Parts[part]
+		for _, earlier := range declarations {
+			if !failAlike(earlier, p) {
+				return earlier, p
+			}
+		}
+		isSame := func(q *model.Part) bool {
+			return reflect.DeepEqual(p.Modes, q.Modes) && reflect.DeepEqual(p.Static, q.Static)
+		}
+		if !slices.ContainsFunc(declarations, isSame) {
+			declarations = append(declarations, p)
+		}
+	}
+	return nil, nil
+}
+
+// nearestShock returns the statement that stops the named parts a and b at a share of their lowest failure rate. If
+// they have no repaired failures, its times are only an example.
+func nearestShock(share model.Prob, a, b *model.Part, names string) string {
+	every, repair := "3y", "1h"
+	longest := 0.0
+	for _, m := range slices.Concat(a.Modes, b.Modes) {
+		isFinite := m.Starts == nil && m.Repair != nil && m.Every.Mean()/share.P+m.Repair.Mean() < math.Inf(1)
+		if isFinite && m.Every.Mean() > longest {
+			longest = m.Every.Mean()
+			every = diag.SecondsText(longest / share.P)
+			repair = diag.SecondsText(m.Repair.Mean())
+		}
+	}
+	return fmt.Sprintf("shock every %s hits %s each 100%% repair %s", every, names, repair)
+}
 
 // failAlike reports whether two parts have the same kinds of failure, at similar rates.
 func failAlike(a, b *model.Part) bool {

@@ -14,11 +14,11 @@ import (
 	"nines/model/modeltest"
 )
 
-// A twinDesign is a model with two copies of a text. In that text, # is the number of the copy, and ~ marks each number
-// that is far from any real threshold. In all texts, «a|b» is a random choice.
+// A twinDesign is a model with two or three copies of a text. In that text, # is the number of the copy, and ~ marks each
+// number that is far from any real threshold. In all texts, «a|b» is a random choice, and ‹a› is only for a third copy.
 type twinDesign struct{ shared, twin string }
 
-const alternatives = "service s { «needs r1 else r2|needs r1 or r2|runs 1 of (r1, r2) retry 1» }"
+const alternatives = "service s { «needs r1 else r2‹ else r3›|needs r1 or r2‹ or r3›|runs 1 of (r1, r2‹, r3›) retry 1» }"
 
 var twinDesigns = map[string]twinDesign{
 	"hits": {
@@ -30,37 +30,59 @@ var twinDesigns = map[string]twinDesign{
 		twin:   "component m# { fails every 30d repair ~10m } cache c# { m# hit ~60% before db } service r# { needs db via c# }",
 	},
 	"timeouts": {
-		shared: "component db { hangs every 7d for 30s «|answers in fixed(2s)» } service s { needs r1, r2 }",
+		shared: "component db { hangs every 7d for 30s «|answers in fixed(2s)» } service s { needs r1, r2‹, r3› }",
 		twin:   "service r# { calls db timeout ~30s }",
 	},
 	"returns": {
-		shared: "domain node { fails every 30d repair 3m } component pod in node { never fails } service s { needs r1, r2 }",
+		shared: "domain node { fails every 30d repair 3m } component pod in node { never fails } service s { needs r1, r2‹, r3› }",
 		twin:   "service r# { runs pod x 2 «health check every ~30s fall 2 rise 5|eject for ~200s» }",
 	},
 	"failed failovers": {
-		shared: "standby db { a1, a2  detect 1m switch 5m succeeds 80% «|returns» } service s { needs db }",
+		shared: "standby db { a1, a2‹, a3›  detect 1m switch 5m succeeds 80% «|returns» } service s { needs db }",
 		twin:   "component a# { fails every ~10d repair ~10m }",
 	},
 	"errors": {
-		shared: "«standby g { a1, a2 switch 30s }|standby g { a1, a2 returns }|pool g { a1, a2 retry 1 }» service s { needs g «|retry 1» }",
-		twin:   "component a# { fails every 30d repair 10m errors ~0.1% }",
+		shared: "«standby g { a1, a2‹, a3› switch 30s }|standby g { a1, a2‹, a3› returns }|" +
+			"pool g { a1, a2‹, a3› retry 1 }» service s { needs g «|retry 1» }",
+		twin: "component a# { fails every 30d repair 10m errors ~0.1% }",
 	},
 	"capacities": {
-		shared: "service s { runs 1 of (a1, a2) }",
+		shared: "service s { runs 1 of (a1, a2‹, a3›) }",
 		twin:   "«component|service» a# { fails every 30d repair ~1h capacity ~60% }",
 	},
 	"latencies": {
-		shared: "«service g { runs 1 of (r1, r2) }|standby g { r1, r2 }» service s { calls g timeout 200ms }",
+		shared: "«service g { runs 1 of (r1, r2‹, r3›) }|standby g { r1, r2‹, r3› }» service s { calls g timeout 200ms }",
 		twin:   "service r# { fails every 30d repair 1h answers in ~100ms }",
 	},
+	"percentages with demand": {
+		shared: "component pg { fails every 30d repair 1h capacity 50 rps } pool db { pg x 2 }\n" +
+			"service front { demand 80 rps runs 1 of (r1, r2‹, r3›) } service s { demand 10 rps needs db }",
+		twin: "service r# { fails every 30d repair 1h capacity ~60% needs db }",
+	},
+	"hours": {
+		shared: "component db { fails every 60d repair 1h }\n" +
+			"service s { hours mon-fri 08:00-18:00 «needs r1 else r2‹ else r3›|needs r1, r2‹, r3›» }",
+		twin: "service r# { fails every ~30d repair ~1h  needs db hits ~10% }",
+	},
+	"peaks": {
+		shared: "component pg { fails every 60d repair 1h capacity 1000 rps } pool db { pg x 3 } system s = r1 and r2‹ and r3›",
+		twin:   "service r# { demand ~700 rps «08:00-20:00|0#:00-1#:00» else ~100 rps  needs db }",
+	},
+	"demand": {
+		shared: "domain z[2] { fails every 30d repair 1h } component pg { never fails capacity 100 rps }\n" +
+			"pool db { pg x 2 in z } component pod in z[1] { fails every 9d repair 1h }\n" +
+			"service front { demand 160 rps runs 1 of (r1, r2‹, r3›) } service s { demand 80 rps needs db }",
+		twin: "service r# { runs pod «|x 2» needs db hits ~50% }",
+	},
 	"common cause": {
-		shared: "common cause 10% among a1, a2\nsystem s = a1 or a2",
+		shared: "common cause 10% among a1, a2‹, a3›\nsystem s = a1 or a2‹ or a3›",
 		twin:   "component a# { fails every ~120d repair ~25m «|fails restart every ~20d repair 1m» }",
 	},
 }
 
 var (
 	randomChoice = regexp.MustCompile(`«[^»]*»`)
+	forThirdCopy = regexp.MustCompile(`‹([^›]*)›`)
 	markedNumber = regexp.MustCompile(`~[\d.]+`)
 )
 
@@ -105,9 +127,14 @@ func TestNearlyEqualCopies(t *testing.T) {
 			for seed := range modeltest.Cases(2, 12) {
 				r := rand.New(rand.NewPCG(uint64(seed), 1))
 				shared, twin := withChoices(d.shared, r), withChoices(d.twin, r)
+				if seed%2 == 0 {
+					shared = forThirdCopy.ReplaceAllString(shared, "")
+				} else {
+					shared = strings.ReplaceAll(twin, "#", "3") + "\n" + forThirdCopy.ReplaceAllString(shared, "$1")
+				}
 				with := func(second string) string {
 					copies := strings.ReplaceAll(twin, "#", "1") + "\n" + strings.ReplaceAll(second, "#", "2")
-					return strings.ReplaceAll(copies, "~", "") + "\n" + shared
+					return strings.ReplaceAll(copies+"\n"+shared, "~", "")
 				}
 				equal := solvedWithMTTF(t, with(twin))
 				for _, at := range markedNumber.FindAllStringIndex(twin, -1) {
@@ -116,6 +143,9 @@ func TestNearlyEqualCopies(t *testing.T) {
 					text := with(fmt.Sprintf("%s%.6g%s", twin[:at[0]], number, twin[at[1]:]))
 					nudged := solvedWithMTTF(t, text)
 					for _, m := range lawMeasures {
+						if _, isSolved := nudged.Find(m); !isSolved && m != model.Unavailability && !equal.Target.Timeless() {
+							continue // The solver may have only the downtime of a service with hours or peaks.
+						}
 						want := widened(t, text, equal, m).Value
 						if got := widened(t, text, nudged, m); !(got.Low >= 0.96*want && got.High <= 1.04*want) {
 							t.Errorf("%s\nThe %s is %v, but %g with equal copies.", text, m, got, want)

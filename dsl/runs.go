@@ -154,9 +154,8 @@ func (b *builder) buildRunsOfServices(r *syntax.Runs) *lower.BalancedGroup {
 	g.Rotation = &lower.Rotation{}
 	b.traffic.Rotations[g.Counting] = g.Rotation
 	if g.Node != g.Counting {
-		for _, portion := range b.sys.Nodes[g.Node].Children { // see DivideRequests
-			b.traffic.Rotations[portion] = g.Rotation
-		}
+		b.traffic.Portioned[g.Node] = true
+		b.traffic.Rotations[b.sys.Nodes[g.Node].Children[0]] = g.Rotation
 	}
 	return g
 }

@@ -147,12 +147,9 @@ func (b *builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, amon
 		return
 	}
 	first := &b.sys.Parts[parts[0]]
-	for _, part := range parts[1:] {
-		p := &b.sys.Parts[part]
-		if !failAlike(first, p) {
-			b.reportUnlikeParts(c, first, p)
-			return
-		}
+	if one, other := b.unlikeParts(parts); one != nil {
+		b.reportUnlikeParts(c, share, one, other)
+		return
 	}
 	standbyMember := slices.IndexFunc(parts, func(part int) bool { return b.failoverGroups[part] != nil })
 	// For a standby member, a static availability is the probability that it starts.
@@ -191,7 +188,7 @@ func (b *builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, amon
 }
 
 // reportUnlikeParts reports a common cause that covers two parts with different failures.
-func (b *builder) reportUnlikeParts(c *syntax.CommonCause, first, second *model.Part) {
+func (b *builder) reportUnlikeParts(c *syntax.CommonCause, share model.Prob, first, second *model.Part) {
 	declaredName := func(p *model.Part) string { return p.Template[strings.LastIndex(p.Template, ".")+1:] }
 	one, other := declaredName(first), declaredName(second)
 	if one == other { // the same declaration with different params
@@ -200,8 +197,8 @@ func (b *builder) reportUnlikeParts(c *syntax.CommonCause, first, second *model.
 	b.Report("E083", c.Span,
 		"This `common cause` covers both `%s` and `%s`, but their failures differ too much.", one, other).
 		Help("Name the one you mean: `common cause %s among %s`. "+
-			"For an event that stops both, write its own rate, as in `shock every 3y hits %s, %s each 100%% repair 1h`.",
-			syntax.Written(c.Share), one, one, other)
+			"For an event that stops both, write its own rate, as in `%s`.",
+			syntax.Written(c.Share), one, nearestShock(share, first, second, one+", "+other))
 }
 
 // readShock checks a `shock`, an event that takes down several parts at once, and adds it to b.shocks. It reports an
