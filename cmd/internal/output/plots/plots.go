@@ -173,7 +173,7 @@ func Alert(list []Design, topics ...model.Measure) string {
 		}
 		story.Verdicts = slices.Clone(story.Verdicts)
 		slices.SortStableFunc(story.Verdicts, func(v, w model.Verdict) int { return trueFirst(isTopic(v), isTopic(w)) })
-		return verdict.Misses(story)
+		return verdict.Misses(story, timeText)
 	}
 	var options []summary.Option
 	for _, d := range list {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -13,13 +14,17 @@ import (
 // This file says which requirements are missed, for an output that has no row for each.
 
 // Misses returns sentences such as "Misses “db.rpo <= 1m”: a failover can lose 80 min.", or "" if nothing is missed.
-func Misses(s summary.Story) string {
+// write formats the downtime by which an SLO is missed.
+func Misses(s summary.Story, write func(model.Value) string) string {
 	if s.Status() != model.Fail {
 		return ""
 	}
 	first := &s.Verdicts[0]
 	q := first.Requirement
-	result, _ := NewRow(first, s.System, s.ResultOf(s.System.Targets[q.Target].Name)).Brief()
+	result, excess := NewRow(first, s.System, s.ResultOf(s.System.Targets[q.Target].Name)).Brief()
+	if excess != nil {
+		result = strings.Replace(result, quantity.InProse(*excess), write(*excess), 1)
+	}
 	return safe.Text("Misses “"+s.TextOf(q)+"”: "+AsClause(result, first, s.System)+".") + OtherMisses(s)
 }
 
