@@ -1,5 +1,7 @@
 package bdd
 
+import "slices"
+
 // lanes is the number of sets of weights that one pass over a diagram evaluates side by side. Memory access limits the
 // speed of a pass, so the extra arithmetic is almost free.
 const lanes = 4
@@ -34,7 +36,9 @@ func (m *Manager) Birnbaum(fs []Ref, weights ...*Weights) (slopes, drops [][]flo
 		vars:    make([]row, m.Vars()),
 		probs:   make([]row, len(l.nodes)),
 		adjoint: make([][lanes]float64, len(l.nodes)),
-		entered: make([][lanes]float64, len(l.nodes)),
+	}
+	if slices.ContainsFunc(m.groups, func(g group) bool { return g.size > 1 }) {
+		pass.entered = make([][lanes]float64, len(l.nodes))
 	}
 	for first := 0; first < len(weights); first += lanes {
 		if err := m.ctx.Err(); err != nil {
@@ -73,7 +77,8 @@ type backwardPass struct {
 	adjoint [][lanes]float64
 
 	// By node: like adjoint, but only for the paths that enter the node's group of variables at this node. A path can
-	// visit several nodes of one group, and must count only once toward the group's drops.
+	// visit several nodes of one group, and must count only once toward the group's drops. It is nil if every
+	// group has a single variable.
 	entered [][lanes]float64
 }
 
@@ -87,7 +92,9 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 		for k := range lanes {
 			adjoint[root.node()][k] += signFactor(root)
 		}
-		entered[root.node()] = adjoint[root.node()]
+		if entered != nil {
+			entered[root.node()] = adjoint[root.node()]
+		}
 	}
 	var cases []Ref
 	// Parents come after their children in a layout, so this loop goes from the top down. Node 0 is the constant.
@@ -106,6 +113,9 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 			slope[node.v] += float64(adjNode[k] * Rise(pLo, pHi))
 			adjLo[k] += float64(adjNode[k] * x[k].Q)
 			adjHi[k] += float64(hiSign * adjNode[k] * x[k].P)
+		}
+		if entered == nil {
+			continue
 		}
 
 		// If a child belongs to another group, the paths to it enter that group at the child.

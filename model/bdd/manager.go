@@ -49,6 +49,7 @@ type Manager struct {
 
 	epoch               uint   // counts garbage collections, after which a node index may mean another function
 	firstFree           uint32 // the first node of the free list, or 0
+	parentless          uint32 // the newest node, as long as no node refers to it; otherwise noNode
 	live                int    // the number of nodes in use
 	liveAfterCollection int    // the value of live after the last garbage collection
 
@@ -67,7 +68,7 @@ const (
 
 // New returns a manager that has no variables yet and works within the limits in opts.
 func New(opts Options) *Manager {
-	m := &Manager{limits: opts.limits(), reorder: opts.Reorder, protected: map[uint32]int{}}
+	m := &Manager{limits: opts.limits(), reorder: opts.Reorder, protected: map[uint32]int{}, parentless: noNode}
 	m.interruptAt = m.maxNodes
 	m.siftAt = min(initialSiftAt, m.maxNodes/8)
 	m.collectAt = m.maxNodes / 2

@@ -14,6 +14,9 @@ type node struct {
 // No hash chain or free list contains it, so the index 0 also ends these lists.
 const constantNode = 0
 
+// noNode is an index that no node has.
+const noNode = ^uint32(0)
+
 // noVar is the variable of the constant node and of free nodes.
 const noVar = ^uint32(0)
 
@@ -58,12 +61,15 @@ func (m *Manager) makeNode(v uint32, lo, hi Ref) Ref {
 func (m *Manager) findOrAdd(v uint32, lo, hi Ref) Ref {
 	t := &m.tables[v]
 	b := t.bucket(lo, hi)
-	for n := *b; n != 0; {
-		d := &m.nodes[n]
-		if d.lo == lo && d.hi == hi {
-			return refTo(n)
+	// Most new nodes are the first parent of the previous one. They need no search, which would miss the CPU's cache.
+	if mayExist := lo.node() != m.parentless && hi.node() != m.parentless; mayExist {
+		for n := *b; n != 0; {
+			d := &m.nodes[n]
+			if d.lo == lo && d.hi == hi {
+				return refTo(n)
+			}
+			n = d.next
 		}
-		n = d.next
 	}
 	n := m.alloc()
 	if n == 0 {
@@ -71,6 +77,7 @@ func (m *Manager) findOrAdd(v uint32, lo, hi Ref) Ref {
 	}
 	m.nodes[n] = node{lo: lo, hi: hi, v: v, next: *b}
 	*b = n
+	m.parentless = n
 	t.count++
 	m.growIfFull(t)
 	return refTo(n)

@@ -275,6 +275,7 @@ func (s *sifter) swap(l int32) {
 		s.unrefer(d.lo.node())
 		s.unrefer(d.hi.node())
 		s.nodes[n] = node{lo: lo, hi: hi, v: y}
+		s.parentless = noNode
 		s.tables[y].insert(n, &s.nodes[n])
 		s.growIfFull(&s.tables[y])
 	}

@@ -9,12 +9,12 @@ import (
 const wordBits = 64
 
 // Size returns the number of distinct nodes in the diagrams of the functions, not counting the constant.
-func (m *Manager) Size(fs ...Ref) int { return len(m.reachable(fs...)) }
+func (m *Manager) Size(fs ...Ref) int { return len(m.nodesOf(fs)) }
 
 // Widths returns, for each variable, the number of its nodes in the diagrams of the functions.
 func (m *Manager) Widths(fs ...Ref) []int {
 	widths := make([]int, m.Vars())
-	for _, n := range m.reachable(fs...) {
+	for _, n := range m.nodesOf(fs) {
 		widths[m.nodes[n].v]++
 	}
 	return widths
@@ -35,7 +35,10 @@ func (m *Manager) Support(fs ...Ref) []int {
 
 // reachable returns the distinct nodes in the diagrams of the functions, without the constant, from the top level to
 // the bottom.
-func (m *Manager) reachable(fs ...Ref) []uint32 {
+func (m *Manager) reachable(fs ...Ref) []uint32 { return m.sortByLevel(m.nodesOf(fs)) }
+
+// nodesOf is like reachable, but does not sort the nodes.
+func (m *Manager) nodesOf(fs []Ref) []uint32 {
 	var found []uint32
 	for _, f := range fs {
 		found = m.appendUnmarked(f.node(), found)
@@ -43,7 +46,7 @@ func (m *Manager) reachable(fs ...Ref) []uint32 {
 	for _, n := range found { // clear the marks
 		m.marks[n/wordBits] &^= 1 << (n % wordBits)
 	}
-	return m.sortByLevel(found)
+	return found
 }
 
 // sortByLevel returns the nodes in order from the top level to the bottom. The sort is stable, and may reorder found.
