@@ -66,7 +66,7 @@ var twinDesigns = map[string]twinDesign{
 	},
 	"peaks": {
 		shared: "component pg { fails every 60d repair 1h capacity 1000 rps } pool db { pg x 3 } system s = r1 and r2‹ and r3›",
-		twin:   "service r# { demand ~700 rps «08:00-20:00|0#:00-1#:00» else ~100 rps  needs db }",
+		twin:   "service r# { demand ~850 rps «08:00-20:00|0#:00-1#:00» else ~100 rps  needs db }",
 	},
 	"demand": {
 		shared: "domain z[2] { fails every 30d repair 1h } component pg { never fails capacity 100 rps }\n" +
