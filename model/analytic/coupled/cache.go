@@ -26,11 +26,13 @@ type exploration struct {
 	tooLarge    error                 // set instead of space if the chain has too many states
 }
 
+func (x exploration) bytes() int { return memo.BytesOfChain(x.space) }
+
 // NewCache returns an empty cache that keeps about 64 MB of chains.
 func NewCache() *Cache {
 	c := new(Cache)
 	c.explored.Most = 64 << 20 // bytes
-	c.explored.Size = func(x exploration) int { return memo.BytesOfChain(x.space) }
+	c.explored.Size = exploration.bytes
 	return c
 }
 
@@ -51,17 +53,17 @@ func (c *Chain) explore(events []calendarEvent, opts markov.Options) error {
 		return c.exploreAnew(events, opts)
 	}
 	key, ok := c.key(opts)
-	// The context limits how much work may be done. Ignore a cached chain that took more work than is left, so that
-	// the limit gives the same error with and without the cache.
-	if !ok || cache.explored.Effort(c.ctx, key) > effort.Left(c.ctx) {
+	if !ok {
 		return c.exploreAnew(events, opts)
 	}
-	original := c.ctx
-	found, err := cache.explored.Get(original, key, func(metered context.Context) (exploration, error) {
+	// The context limits how much work may be done. Ignore a cached chain that took more work than is left, so that
+	// the limit gives the same error with and without the cache.
+	if cache.explored.Effort(c.ctx, key) > effort.Left(c.ctx) {
+		return c.exploreOrRepeat(c.ctx, key, events, opts)
+	}
+	found, err := cache.explored.Get(c.ctx, key, func(metered context.Context) (exploration, error) {
 		// The chain is not cached yet. Explore it under the metered context, which counts the work for the cache.
-		c.ctx = metered
-		err := c.exploreAnew(events, opts)
-		c.ctx = original
+		err := c.exploreOrRepeat(metered, key, events, opts)
 		interrupted := metered.Err() != nil
 		return c.cacheEntry(err, interrupted)
 	})
@@ -73,13 +75,28 @@ func (c *Chain) explore(events []calendarEvent, opts markov.Options) error {
 	return found.tooLarge
 }
 
+// exploreOrRepeat is exploreAnew under ctx, whose memo.Journal may know the outcome.
+func (c *Chain) exploreOrRepeat(ctx context.Context, key memo.Key, events []calendarEvent, opts markov.Options) error {
+	found, err := memo.Repeat(ctx, key, exploration.bytes, func(metered context.Context) (exploration, error) {
+		defer c.Within(c.ctx)
+		c.Within(metered)
+		if err := c.exploreAnew(events, opts); err != nil {
+			return exploration{}, err
+		}
+		chain := *c.Space.Chain // a copy, so that the explorer's index of the states can be freed
+		space := &markov.Space[string]{Chain: &chain, States: c.States}
+		return exploration{space: space, exceededCap: c.exceededCap}, nil
+	})
+	c.Space = found.space
+	c.exceededCap = found.exceededCap
+	return err
+}
+
 // cacheEntry returns the value to cache for c, given the error err from exploring it. If the exploration reached the
 // limit on work or was interrupted, another attempt may succeed. cacheEntry then returns err, so nothing is cached.
 func (c *Chain) cacheEntry(err error, interrupted bool) (exploration, error) {
 	if err == nil {
-		chain := *c.Space.Chain // a copy, so that the explorer's index of the states can be freed
-		space := &markov.Space[string]{Chain: &chain, States: c.States}
-		return exploration{space: space, exceededCap: c.exceededCap}, nil
+		return exploration{space: c.Space, exceededCap: c.exceededCap}, nil
 	}
 	tooManyStates := errors.Is(err, markov.ErrSize) && !errors.Is(err, markov.ErrWork)
 	if tooManyStates && !interrupted {

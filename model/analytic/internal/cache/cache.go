@@ -104,13 +104,19 @@ func (c *Cache) Inspected(m *model.Mode) *renewal.Inspected {
 
 // Steady returns the stationary distribution of a chain, solving the chain only if it is not cached.
 func (c *Cache) Steady(chain *markov.Chain, opts markov.Options) ([]float64, error) {
-	return c.Stationary.Get(opts.Context, chain.Digest(), func(ctx context.Context) ([]float64, error) {
+	solve := func(ctx context.Context) ([]float64, error) {
 		opts.Context = ctx
 		found, err := chain.Steady(nil, opts)
 		if err != nil {
 			return nil, err
 		}
 		return found.Prob, nil
+	}
+	bytes := func(p []float64) int { return 8 * len(p) }
+	digest := chain.Digest()
+	return c.Stationary.Get(opts.Context, digest, func(ctx context.Context) ([]float64, error) {
+		key, _ := memo.KeyOf(nil, "steady", digest)
+		return memo.Repeat(ctx, key, bytes, solve)
 	})
 }
 

@@ -1,11 +1,13 @@
 package firstoutage
 
 import (
+	"context"
 	"errors"
 	"math"
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/internal/memo"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
@@ -61,17 +63,27 @@ func (p *productChain) reliabilityCurve() curve {
 		}
 
 		// Use a transient solution for the earlier times.
-		k := 0
-		err := process.Transient(p.space.Chain, nil, times[:remaining], p.opts, func(m markov.Moment) {
-			a := absorbedIn(p.space, m.Prob)
-			all[k] = value.Bracket(a.up, a.up, a.up+a.unresolved())
-			k++
-		})
+		early, err := p.reliabilityAt(times[:remaining])
 		if err != nil {
 			return nil
 		}
+		copy(all, early)
 		return all
 	}
+}
+
+// reliabilityAt returns the reliability at some times from a transient solution. The mean time to failure needs the same
+// times for any mission, and so for each point of a chart.
+func (p *productChain) reliabilityAt(times []float64) ([]value.Interval, error) {
+	key, _ := memo.KeyOf(nil, "reliability", p.passage.key(nil), times)
+	bytes := func(all []value.Interval) int { return 3 * 8 * len(all) }
+	return memo.Repeat(p.opts.Context, key, bytes, func(ctx context.Context) (all []value.Interval, err error) {
+		err = process.Transient(p.space.Chain, nil, times, markov.Options{Context: ctx}, func(m markov.Moment) {
+			a := absorbedIn(p.space, m.Prob)
+			all = append(all, value.Bracket(a.up, a.up, a.up+a.unresolved()))
+		})
+		return all, err
+	})
 }
 
 // boundByStates bounds the first outage of subsystem t, in series with single points of failure whose total failure
