@@ -2,6 +2,8 @@ package analyze
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"sync"
 
 	"nines/model"
@@ -20,4 +22,39 @@ func inBackground[T any](ctx context.Context, workers int, task func() T) (wait 
 		}()
 	}
 	return wait
+}
+
+// Beside starts a task on another core, and returns a function that waits for its result. The task gets an analyzer of
+// its own, which knows the results and the story that a has now. Neither has any effect on the other afterward.
+func Beside[T any](ctx context.Context, a *Analyzer, task func(*Analyzer) (T, error)) (wait func() (T, error)) {
+	own := a.afresh()
+	own.memory.story = a.memory.story
+	own.memory.risks = slices.Clone(a.memory.risks)
+	own.memory.mttf = maps.Clone(a.memory.mttf)
+	for _, r := range a.memory.results {
+		r.answer = withResults(r.answer, copyResults(r.answer.Results, nil))
+		own.memory.results = append(own.memory.results, r)
+	}
+	return start(ctx, a.Workers, func() (T, error) { return task(own) })
+}
+
+// start is inBackground for a task that can fail.
+func start[T any](ctx context.Context, workers int, task func() (T, error)) (wait func() (T, error)) {
+	var result T
+	finish := inBackground(ctx, workers, func() (err error) {
+		result, err = task()
+		return err
+	})
+	return func() (T, error) {
+		err := finish()
+		return result, err
+	}
+}
+
+// afresh returns an analyzer of the same model that remembers nothing, and reports no progress.
+func (a *Analyzer) afresh() *Analyzer {
+	fresh := &Analyzer{Model: a.Model, Options: a.Options}
+	fresh.Limits = a.WithNewCache()
+	fresh.Observer = nil
+	return fresh
 }

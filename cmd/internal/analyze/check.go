@@ -30,6 +30,8 @@ type DecideOptions struct {
 	// Before is the previous version of the model, or nil. Fixes for what has changed since then are preferred.
 	Before *model.System
 
+	allowance *answer.Allowance // see answer.DecideOptions
+
 	byChance    bool // the chances of meeting the requirements will replace the verdicts
 	roughValues bool // see answer.DecideOptions
 	announce    bool // pass the verdicts to the observer before looking for fixes
@@ -68,6 +70,7 @@ func (a *Analyzer) decide(ctx context.Context, requirements []*model.Requirement
 		Confidence:  opts.Confidence,
 		SimulateAll: opts.SimulateAll,
 		RoughValues: opts.roughValues,
+		Allowance:   opts.allowance,
 		Timeout:     timeout,
 		Simulating: func() func(SimulationProgress) {
 			return a.Progress().BeginSimulation(noPrecisionGoal, opts.Time)

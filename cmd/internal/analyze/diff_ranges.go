@@ -2,11 +2,15 @@ package analyze
 
 import (
 	"context"
+	"errors"
 	"math"
 	"slices"
 
+	"gonum.org/v1/gonum/floats"
+
 	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -17,16 +21,16 @@ type ChangeRange struct {
 	Range  *model.Range
 }
 
-// changeRanges evaluates both versions for the same samples of the uncertain params. For each target, it returns the
+// addRanges evaluates both versions for the same samples of the uncertain params. For each target, it records the
 // likely range of the change in downtime, which holds the middle 90 % of the samples. A target with a requirement also gets
 // the likely range of its downtime in both versions.
 //
-// It leaves out a target that is new or unchanged, or whose change is not known precisely in every sample. It returns
-// nil if no param has a range, or if sampling is slow or fails.
-func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeRange) {
+// It leaves out a target that is new or unchanged, whose change is not known precisely in every sample, or for which
+// sampling is slow or fails. In a brief comparison, the samples of each version are a side result.
+func (c *VersionComparison) addRanges(ctx context.Context, before, after *Version) {
 	params := uncertainty.Params(before.System, after.System)
 	if params == nil {
-		return nil
+		return
 	}
 	const slight = 0.02 // of the downtime; a smaller change is not worth a simulation for each sample
 	changed := slices.DeleteFunc(slices.Clone(before.Found.Results), func(r model.Result) bool {
@@ -36,44 +40,111 @@ func changeRanges(ctx context.Context, before, after *Version) (ranges []ChangeR
 	if after.Skipped != nil && after.headlineFillsSummary() {
 		changed = slices.DeleteFunc(changed, func(r model.Result) bool { return !slices.Contains(after.Found.Headline, r.Target.Name) })
 	}
-	for _, oldSampler := range before.samplers(after.worthRanging(changed), false /* patient */) {
-		was, is, err := surveyBoth(ctx, oldSampler, after.Analyzer, params)
-		lacksRange := func(name string) bool { return uncertainty.Change(was.interpolate(name), is.interpolate(name)) == nil }
-		for err == nil {
-			longer, wasShort := was.withLongerHistories()
-			if !wasShort || !slices.ContainsFunc(longer.names, lacksRange) {
-				break
+	main := after.mainResults(changed)
+	isMain := func(name string) bool { return judge.ResultOf(main, name) != nil }
+	var widened, missing []string
+	for _, old := range before.samplers(after.worthRanging(changed), false /* patient */) {
+		now := old // It has the same baseline, and so the same incidents.
+		now.Analyzer = after.Analyzer
+		if after.options.Brief {
+			if after.headlineFillsSummary() && !slices.ContainsFunc(old.names, isMain) {
+				continue
 			}
-			was, is, err = surveyBoth(ctx, longer, after.Analyzer, params)
+			old.allowance = before.own.SideAllowance()
+			now.allowance = before.own.SideAllowance()
+		}
+		was, is, err := surveyChange(ctx, old, now, params)
+		if errors.Is(err, errSlow) && (old.allowance.FellShort() || now.allowance.FellShort()) {
+			missing = append(missing, lists.Filter(old.names, isMain)...)
 		}
 		if err != nil {
-			return nil
+			continue
 		}
-		for _, name := range oldSampler.names {
-			if r := changeRange(was, is, name); r != nil {
-				isNamed := func(t model.Target) bool { return t.Name == name }
-				if hasRequirement(after.System, slices.IndexFunc(after.System.Targets, isNamed)) { // it may be at risk
-					was.setDowntimeRange(judge.ResultOf(before.Found.Results, name))
-					is.setDowntimeRange(judge.ResultOf(after.Found.Results, name))
-				}
-				if noise := after.Effects[name].Change(model.Downtime); noise != nil {
-					r = &model.Range{Low: min(r.Low, noise.Low), High: max(r.High, noise.High)}
-				}
-				ranges = append(ranges, ChangeRange{Target: name, Range: r})
+		var open []string
+		for _, name := range old.names {
+			if !c.addRange(was, is, name, after.Effects[name]) && isMain(name) {
+				open = append(open, name)
+			}
+		}
+		if !old.allowance.FellShort() && !now.allowance.FellShort() {
+			continue
+		}
+		for _, name := range open {
+			if c.addWideRange(was, is, name) {
+				widened = append(widened, name)
+			} else {
+				missing = append(missing, name)
 			}
 		}
 	}
-	return ranges
+	c.noteRanges(widened, "has a wider range than usual, because more samples of the params would take too long")
+	c.noteRanges(missing, "is not shown, because sampling the params would take too long")
 }
 
-// surveyBoth surveys the old version with s, and the new one with the same baseline, and so the same incidents.
-func surveyBoth(ctx context.Context, s sampler, after *Analyzer, params []string) (was, is *survey, err error) {
-	if was, err = s.survey(ctx, params); err != nil {
+func (c *VersionComparison) noteRanges(names []string, predicate string) {
+	if len(names) > 0 {
+		text := "The likely change of " + model.JoinNames(names) + " " + predicate + "."
+		c.Notes = append(c.Notes, rangesNote(text, "Add `--all` to allow more time.")...)
+	}
+}
+
+// addWideRange is like addRange, but records the smallest and the largest change in a few samples.
+func (c *VersionComparison) addWideRange(was, is *survey, name string) bool {
+	old, now := sampledDowntimes(was.evaluateFew, is.evaluateFew, name)
+	if now == nil {
+		return false
+	}
+	if is.mayBeAtRisk(name) {
+		setDowntimeRange(judge.ResultOf(c.Before.Results, name), uncertainty.RangeOf(old))
+		setDowntimeRange(judge.ResultOf(c.After.Results, name), uncertainty.RangeOf(now))
+	}
+	changes := floats.SubTo(now, now, old)
+	c.Ranges = append(c.Ranges, ChangeRange{Target: name, Range: &model.Range{Low: slices.Min(changes), High: slices.Max(changes)}})
+	return true
+}
+
+// mayBeAtRisk reports whether the named target has a requirement, which the ranges of the params could put at risk.
+func (a *Analyzer) mayBeAtRisk(name string) bool {
+	return hasRequirement(a.System, slices.IndexFunc(a.System.Targets, func(t model.Target) bool { return t.Name == name }))
+}
+
+// addRange is addRanges for one target, on which the change has the effect e. It reports whether the range is known.
+func (c *VersionComparison) addRange(was, is *survey, name string, e *Effect) bool {
+	r := changeRange(was, is, name)
+	if r == nil {
+		return false
+	}
+	if is.mayBeAtRisk(name) {
+		was.setDowntimeRange(judge.ResultOf(c.Before.Results, name))
+		is.setDowntimeRange(judge.ResultOf(c.After.Results, name))
+	}
+	if noise := e.Change(model.Downtime); noise != nil {
+		r = &model.Range{Low: min(r.Low, noise.Low), High: max(r.High, noise.High)}
+	}
+	c.Ranges = append(c.Ranges, ChangeRange{Target: name, Range: r})
+	return true
+}
+
+// surveyChange surveys both versions. If a change cannot be interpolated, it lengthens their histories while it can
+// afford to.
+func surveyChange(ctx context.Context, old, now sampler, params []string) (was, is *survey, err error) {
+	if was, err = old.survey(ctx, params); err != nil {
 		return nil, nil, err
 	}
-	s.Analyzer = after
-	is, err = s.survey(ctx, params)
-	return was, is, err
+	if is, err = now.survey(ctx, params); err != nil {
+		return nil, nil, err
+	}
+	lacksRange := func(name string) bool { return uncertainty.Change(was.interpolate(name), is.interpolate(name)) == nil }
+	old, wasShort := old.withLongerHistories()
+	if !wasShort || !slices.ContainsFunc(old.names, lacksRange) {
+		return was, is, nil
+	}
+	now.baseline = old.baseline
+	longerWas, longerIs, err := surveyChange(ctx, old, now, params)
+	if errors.Is(err, errSlow) {
+		return was, is, nil
+	}
+	return longerWas, longerIs, err
 }
 
 // setDowntimeRange sets the likely range of the downtime of r, and of no other measure.
@@ -81,9 +152,14 @@ func (v *survey) setDowntimeRange(r *model.Result) {
 	ranged := *r
 	ranged.Values = slices.Clone(r.Values)
 	v.setRange(&ranged, false /* allMeasures */)
-	for i, value := range ranged.Values {
+	down, _ := ranged.Find(model.Downtime)
+	setDowntimeRange(r, down.Range)
+}
+
+func setDowntimeRange(r *model.Result, likely *model.Range) {
+	for i, value := range r.Values {
 		if value.Measure == model.Downtime {
-			r.Values[i].Range = value.Range
+			r.Values[i].Range = likely
 		}
 	}
 }
@@ -111,20 +187,26 @@ func changeRange(was, is *survey, name string) *model.Range {
 	if r := uncertainty.Change(was.interpolate(name), is.interpolate(name)); r != nil {
 		return r
 	}
-	changes := make([]float64, uncertainty.Points)
-	add := func(v *survey, sign float64) bool {
-		all, err := v.evaluateAll()
-		if err != nil {
-			return false
-		}
-		results := all.precise(name)
-		for i := range results {
-			changes[i] += sign * yearlyDowntime(&results[i])
-		}
-		return results != nil
-	}
-	if !add(was, -1) || !add(is, 1) {
+	old, now := sampledDowntimes(was.evaluateAll, is.evaluateAll, name)
+	if now == nil {
 		return nil
 	}
-	return uncertainty.RangeOf(changes)
+	return uncertainty.RangeOf(floats.SubTo(now, now, old))
+}
+
+// sampledDowntimes returns the yearly downtime of a target in each sample of two versions. now is nil unless all are
+// precise.
+func sampledDowntimes(was, is func() (samples, error), name string) (old, now []float64) {
+	downtimes := func(evaluate func() (samples, error)) (list []float64) {
+		if all, err := evaluate(); err == nil {
+			for _, r := range all.precise(name) {
+				list = append(list, yearlyDowntime(&r))
+			}
+		}
+		return list
+	}
+	if old = downtimes(was); old == nil {
+		return nil, nil
+	}
+	return old, downtimes(is)
 }

@@ -116,10 +116,13 @@ func compareTimeNeeded(ctx context.Context, was, is side) judge.Trend {
 	if was.verdict.Value.Method == model.Simulated && q.Survives == nil { // Each try simulates the whole model.
 		resolution = 1.7
 	}
+	old := was.analyzer.afresh().engines()
 	missed, met := timeLimitOf(q), math.Inf(1)
 	for met > resolution*missed && missed < maxGrowth*timeLimitOf(q) {
 		limit := min(growth*missed, math.Sqrt(missed*met))
-		before, after := was.verdictWithLimit(ctx, limit), is.verdictWithLimit(ctx, limit)
+		wait := inBackground(ctx, old.Workers, func() model.Verdict { return was.verdictWithLimit(ctx, old, limit) })
+		after := is.verdictWithLimit(ctx, is.analyzer.engines(), limit)
+		before := wait()
 		if before.Value == nil || after.Value == nil {
 			return judge.Unclear
 		}
@@ -142,7 +145,7 @@ func compareTimeNeeded(ctx context.Context, was, is side) judge.Trend {
 }
 
 // verdictWithLimit returns the verdict on the requirement of s with another time limit. It has no value after an error.
-func (s side) verdictWithLimit(ctx context.Context, limit float64) model.Verdict {
+func (s side) verdictWithLimit(ctx context.Context, engines answer.Engines, limit float64) model.Verdict {
 	q := *s.verdict.Requirement
 	if q.IsAboutLoss() {
 		q.Loss = limit
@@ -150,7 +153,7 @@ func (s side) verdictWithLimit(ctx context.Context, limit float64) model.Verdict
 		q.Within = limit
 	}
 	opts := answer.DecideOptions{Effort: answer.Limited, Known: s.analyzer.knownResults()}
-	found, err := s.analyzer.engines().Decide(ctx, s.analyzer.System, []*model.Requirement{&q}, opts)
+	found, err := engines.Decide(ctx, s.analyzer.System, []*model.Requirement{&q}, opts)
 	if err != nil {
 		return model.Verdict{}
 	}

@@ -2,6 +2,7 @@ package analyze
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 
@@ -164,5 +165,56 @@ func TestPlansOnAnyCores(t *testing.T) {
 	}
 	if one, five := plansOn(1), plansOn(5); one != five {
 		t.Errorf("got\n%son five cores, and\n%son one", five, one)
+	}
+}
+
+// TestSolvedPlansOnAnyCores checks that searches side by side find the plans that each finds alone.
+func TestSolvedPlansOnAnyCores(t *testing.T) {
+	const text = `component db, lb, mq { fails every 10d repair 1h }
+		service api { needs db }
+		service shop { needs api, lb }
+		service jobs { needs api, mq }
+		slo api 99.7%
+		slo shop 99.7%
+		slo jobs 99.5%`
+	a := analyzerOf(t, load.Stdin, text)
+	a.Workers = 5
+	improved, err := a.Improve(t.Context(), ImproveOptions{})
+	if err != nil || len(improved.Plans) != 3 {
+		t.Fatalf("got %v and %v", improved, err)
+	}
+	alone := analyzerOf(t, load.Stdin, text)
+	alone.Workers = 1
+	for _, got := range improved.Plans {
+		want, err := alone.NextPlan(t.Context(), got.Target.Name, false /* quick */)
+		if err != nil || answer.EditsKey(got.Edits()) != answer.EditsKey(want.Edits()) || got.After.Value != want.After.Value {
+			t.Errorf("got %+v, want %+v (%v)", got, want, err)
+		}
+	}
+}
+
+// TestLikelyChangeWithinAllowance checks that a brief comparison that cannot afford all samples says so, and that its
+// range includes the true one.
+func TestLikelyChangeWithinAllowance(t *testing.T) {
+	const text = `param fix = 1h (20m to 3h)
+		component db { fails every %s repair min(9h, max(1h, 100 * (fix - 1h))) }
+		component vm { fails every 1000y repair 1s }
+		service shop { runs vm x 30  needs db }`
+	var versions [2]*Version
+	for i, life := range []string{"1000h", "500h"} {
+		var err error
+		a := analyzerOf(t, load.Stdin, fmt.Sprintf(text, life))
+		if versions[i], err = a.EvaluateVersion(t.Context(), VersionOptions{Brief: true}, versions[0]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	counter := countSamples(versions[0].Analyzer)
+	c, err := Compare(t.Context(), versions[0], versions[1], CompareOptions{})
+	if err != nil || len(c.Ranges) != 1 || len(c.Notes) != 1 || c.Notes[0].Code != "N224" || counter.samples > 100 {
+		t.Fatalf("got %+v and %v from %d samples", c, err, counter.samples)
+	}
+	change := func(hours float64) float64 { return (hours/(500+hours) - hours/(1000+hours)) * model.Year }
+	if r := c.Ranges[0].Range; math.Abs(r.Low/change(1)-1) > 1e-6 || math.Abs(r.High/change(9)-1) > 1e-6 {
+		t.Errorf("got %v, want %v to %v", r, change(1), change(9))
 	}
 }

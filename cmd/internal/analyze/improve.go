@@ -85,9 +85,10 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 		}
 		return a.unqualifiedResults(ctx, q)
 	}
-	plans := a.planAll(ctx, goals, search, improved.text.Takeover)
+	plans, errs := a.planAll(ctx, goals, search, improved.text.Takeover)
+	var windowMisses []func() *model.Value
 	for i, g := range goals {
-		plan, err := plans[i]()
+		plan, err := plans[i], errs[i]
 		switch {
 		case errors.Is(err, improve.ErrUnrepaired):
 			return nil, failure.NoResult("Run `nines explain` to rank fixes by their effect over the mission.",
@@ -106,10 +107,13 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 		if plan.Partial {
 			return improved, nil
 		}
+		windowMisses = append(windowMisses, a.startWindowMiss(ctx, search.Rater, *plan))
 	}
 	improved.Notes = a.windowNotes(ctx, improved)
-	a.addWindowMisses(ctx, improved)
 	a.addStillMissed(ctx, improved)
+	for i, wait := range windowMisses {
+		improved.Plans[i].WindowMiss = wait()
+	}
 	return improved, nil
 }
 
@@ -134,31 +138,43 @@ func (a *Analyzer) addStillMissed(ctx context.Context, improved *Improved) {
 	}
 }
 
-// planAll returns for each goal a function that gives its plan. It has searched already for the goals of simulated
-// services, side by side. The other searches use all cores by themselves, and profit from each other's solutions.
-// failover is the time of an added standby in the source of opts.Rater.
-func (a *Analyzer) planAll(
-	ctx context.Context, goals []goal, opts improve.Options, failover string,
-) []func() (*model.Plan, error) {
-	plans := make([]func() (*model.Plan, error), len(goals))
-	var simulated []int
+// solvedLanes is the number of searches for solved services that run side by side. Each has a cache of its own, which
+// affects how far it gets within its budget. So this must not depend on the number of cores.
+const solvedLanes = 2
+
+// planAll returns the plan for each goal, or its error. It searches for several side by side. failover is the time of an
+// added standby in the source of opts.Rater.
+func (a *Analyzer) planAll(ctx context.Context, goals []goal, opts improve.Options, failover string) ([]*model.Plan, []error) {
+	plans := make([]*model.Plan, len(goals))
+	errs := make([]error, len(goals))
+	if len(goals) == 1 {
+		plans[0], errs[0] = a.planFor(ctx, goals[0], opts)
+		return plans, errs
+	}
+	lanes := make([][]int, solvedLanes) // the indexes of goals that are searched in turn
+	solved := 0
 	for i, g := range goals {
-		plans[i] = func() (*model.Plan, error) { return a.planFor(ctx, g, opts) }
-		if len(goals) > 1 && improve.IsSimulated(ctx, opts.Rater, g.name) {
-			simulated = append(simulated, i)
+		if improve.IsSimulated(ctx, opts.Rater, g.name) {
+			lanes = append(lanes, []int{i})
+		} else {
+			lanes[solved%solvedLanes] = append(lanes[solved%solvedLanes], i)
+			solved++
 		}
 	}
-	tried := sumOfSearches(len(simulated), opts.Tried)
-	opts.Rater.Each(ctx, len(simulated), func(ctx context.Context, k int) {
-		text := a.Editable(ctx) // One text cannot propose edits to several goroutines.
-		text.Takeover = failover
-		own := opts
-		own.Rater = opts.Rater.WithText(text)
-		own.Tried = func(combinations int, used float64) { tried(k, combinations, used) }
-		plan, err := a.planFor(ctx, goals[simulated[k]], own)
-		plans[simulated[k]] = func() (*model.Plan, error) { return plan, err }
+	tried := sumOfSearches(len(goals), opts.Tried)
+	opts.Rater.Each(ctx, len(lanes), func(_ context.Context, k int) { // That context would delay the entries of a cache.
+		limits := a.WithNewCache()
+		for _, i := range lanes[k] {
+			text := a.Editable(ctx) // One text cannot propose edits to several goroutines.
+			text.Takeover = failover
+			own := opts
+			own.Rater = opts.Rater.WithText(text)
+			own.Rater.Engines.Limits = limits
+			own.Tried = func(combinations int, used float64) { tried(i, combinations, used) }
+			plans[i], errs[i] = a.planFor(ctx, goals[i], own)
+		}
 	})
-	return plans
+	return plans, errs
 }
 
 // sumOfSearches returns a function that receives the progress of one of n searches, and reports that of all.
@@ -259,14 +275,28 @@ func (a *Analyzer) NextPlan(ctx context.Context, name string, quick bool) (*mode
 	return plan, err
 }
 
-// planOfImprove returns the plan of `nines improve --system name`, or nil if there is none. It starts afresh, because
-// remembered solutions would let the search go further within its budget, and so end with another plan.
+// StartPlan starts the search of `nines improve --system target` on another core, for a later call of NextPlan. It
+// starts afresh, because remembered solutions would let it go further within its budget, and so end with another plan.
+func (a *Analyzer) StartPlan(ctx context.Context, target string) {
+	if a.Source == nil || a.memory.plans[target] != nil {
+		return
+	}
+	fresh := a.afresh()
+	fresh.Targets = []string{target}
+	text := a.Editable(ctx)
+	fresh.memory.rater = fresh.rater(text)
+	fresh.memory.rater.ShareSimulations(a.rater(text))
+	if a.memory.plans == nil {
+		a.memory.plans = map[string]func() (*Improved, error){}
+	}
+	a.memory.plans[target] = start(ctx, a.Workers, func() (*Improved, error) { return fresh.Improve(ctx, ImproveOptions{}) })
+}
+
+// planOfImprove returns the plan of `nines improve --system name`, or nil if there is none.
 func (a *Analyzer) planOfImprove(ctx context.Context, name string) (*model.Plan, error) {
-	fresh := &Analyzer{Model: a.Model, Options: a.Options}
-	fresh.Limits = a.WithNewCache()
-	fresh.Targets = []string{name}
-	fresh.Observer = nil
-	improved, err := fresh.Improve(ctx, ImproveOptions{})
+	a.StartPlan(ctx, name)
+	improved, err := a.memory.plans[name]()
+	delete(a.memory.plans, name) // ctx may have cut it short.
 	switch {
 	case failure.IsNoResult(err):
 		return nil, nil

@@ -26,6 +26,9 @@ type memory struct {
 	rater        *answer.Rater
 	mttf         map[string]model.Value // by target; see Analyzer.SimulateMTTF
 	story        *summary.Story
+	risks        []summary.Risk // before their release
+
+	plans map[string]func() (*Improved, error) // by target; see Analyzer.StartPlan
 }
 
 // rememberedResults are results together with the question that they answer.

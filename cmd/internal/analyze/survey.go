@@ -25,7 +25,11 @@ type survey struct {
 	compileAll  func() (samples, error) // gives only the targets, which have the prices
 
 	evaluateTails func() (samples, error) // for uncertainty.Extremes
+	evaluateFew   func() (samples, error) // for the first fewPoints of uncertainty.Choices
 }
+
+// fewPoints is a number of evenly spread samples of which about three lie beyond each end of a likely range.
+const fewPoints = 64
 
 // survey evaluates the design for the given params.
 func (s sampler) survey(ctx context.Context, params []string) (*survey, error) {
@@ -42,7 +46,7 @@ func (s sampler) survey(ctx context.Context, params []string) (*survey, error) {
 // these targets.
 func (v *survey) simulate(ctx context.Context) error {
 	choices := v.design.Choices
-	if !v.canAfford(choices, rerunWork) {
+	if !v.canAfford(len(choices), rerunWork) {
 		return errSlow
 	}
 	systems := make([]*model.System, len(choices))
@@ -58,7 +62,7 @@ func (v *survey) simulate(ctx context.Context) error {
 	groups := v.design.Alike(func(i, k int) bool { return maps.Equal(prints[i], prints[k]) })
 	v.baseline.Causes = len(v.params) > 1 // They are costly, and one param cannot act together with another.
 	v.known = make(samples, len(choices))
-	return v.Parallel(ctx, len(groups), func(ctx context.Context, g int) error {
+	return v.each(ctx, len(groups), func(ctx context.Context, g int) error {
 		var alike []*model.System
 		for _, i := range groups[g] {
 			alike = append(alike, systems[i])
@@ -76,6 +80,9 @@ func (s sampler) newSurvey(ctx context.Context, params []string, known samples) 
 	v := &survey{sampler: s, params: params, design: uncertainty.NewDesign(params), known: known}
 	v.evaluateAll = sync.OnceValues(func() (samples, error) {
 		return s.evaluate(ctx, uncertainty.Choices(params), false /* withCauses */)
+	})
+	v.evaluateFew = sync.OnceValues(func() (samples, error) {
+		return s.evaluate(ctx, uncertainty.Choices(params)[:fewPoints], false /* withCauses */)
 	})
 	v.evaluateTails = sync.OnceValues(func() (samples, error) {
 		return s.evaluate(ctx, uncertainty.Extremes(params), false /* withCauses */)

@@ -21,4 +21,4 @@ const (
 )
 
 // sideWork is the number of the solver's steps that take about as long as periodShare.
-const sideWork = 300 * periodShare
+const sideWork = StepsPerEvent * periodShare

@@ -165,11 +165,13 @@ func (l *FixList) simulateAhead(ctx context.Context, fixes []model.Improvement) 
 	if _, err := l.rater.Unchanged(ctx, l.Target.Name); err != nil { // It may use the solver, so it must come first.
 		return
 	}
-	l.rater.SimulateAhead(ctx, len(fixes), func(ctx context.Context, i int) {
-		if edits := fixes[i].Edits; edits != nil {
-			_, _ = l.rater.Simulate(ctx, Change{Edits: edits, Target: l.Target.Name, Task: fixTrial}) // rate handles an error
+	var changes []Change
+	for _, fix := range fixes {
+		if fix.Edits != nil {
+			changes = append(changes, Change{Edits: fix.Edits, Target: l.Target.Name, Task: fixTrial})
 		}
-	})
+	}
+	l.rater.SimulateAhead(ctx, changes)
 }
 
 // explainableSystem returns the system without tolerated outages, minimum outage lengths, opening hours and weekly

@@ -141,7 +141,7 @@ func NewLimits() Limits { return Limits{cache: new(analytic.Cache)} }
 
 // WithNewCache returns the same limits with an empty cache of their own.
 func (l Limits) WithNewCache() Limits {
-	l.cache = new(analytic.Cache)
+	l.cache = l.cache.Fork()
 	return l
 }
 

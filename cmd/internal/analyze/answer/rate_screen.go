@@ -24,7 +24,7 @@ func (r *Rater) Screen(ctx context.Context, edits []model.Edit, target string) (
 		return Rating{}, err
 	}
 	b := full.screening()
-	rating, err := r.remember(ctx, ratingKey{edits: EditsKey(edits), baseline: b}, func() (Rating, error) {
+	rating, err := r.remember(ctx, b.ratingKey(edits), func() (Rating, error) {
 		changed := r.Load(edits)
 		if changed == nil {
 			return Rating{}, ErrUnrated

@@ -22,11 +22,22 @@ func (b *Baseline) SampleAlike(ctx context.Context, versions []*model.System) (a
 	if b.record(ctx) != nil {
 		again = b.rerun(ctx, versions[0])
 	}
+	if again != nil {
+		b.sampledEvents.Add(again.Events())
+	}
 	all = make([][]model.Result, len(versions))
 	for i := 0; i < len(versions) && err == nil; i++ {
 		all[i], err = b.sample(ctx, versions[i], again)
 	}
 	return all, err
+}
+
+// SamplingWork returns the work of all samples so far, in the solver's steps. b may be nil.
+func (b *Baseline) SamplingWork() int64 {
+	if b == nil {
+		return 0
+	}
+	return StepsPerEvent * b.sampledEvents.Load()
 }
 
 // RelativeError returns the error of the downtime of a target of b, which all its samples inherit.
@@ -64,6 +75,7 @@ func (b *Baseline) sample(ctx context.Context, changed *model.System, again *mon
 	effects, err := b.compare(ctx, changed, rest)
 	for _, e := range effects {
 		results = append(results, e.Result)
+		b.sampledEvents.Add(e.events)
 	}
 	return results, err
 }

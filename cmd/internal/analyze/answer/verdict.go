@@ -75,6 +75,9 @@ type DecideOptions struct {
 	// Simulating, if not nil, is called when the simulation of step 3 begins. It returns a progress callback.
 	Simulating func() func(Progress)
 
+	// Allowance, if not nil, makes the verdicts a side result. It limits the long simulations, and rules out step 4.
+	Allowance *Allowance
+
 	FillGaps    bool   // with the effort Quick, briefly simulate the requirements that have no usable value
 	SimulateAll bool   // use the solver only for `survives` requirements
 	RoughValues bool   // accept any bounds that decide a requirement, even those of a short history
@@ -149,7 +152,7 @@ func (e Engines) Decide(
 	} else if opts.FillGaps {
 		err = d.fillGaps(ctx)
 	}
-	if err != nil || opts.Effort != Full {
+	if err != nil || opts.Effort != Full || opts.Allowance != nil {
 		return &d.Decision, err
 	}
 	// Retry only the verdicts for which the solver hit its work limit and that the simulation left undecided.
@@ -494,6 +497,7 @@ func (d *decider) simulate(ctx context.Context, engines Engines, riskShare float
 		return nil
 	}
 	opts := engines.simulator(d.sys, Question{})
+	opts.Events = d.opts.Allowance.events(opts.Events)
 	opts.Confidence = d.opts.Confidence + (1-riskShare)*(1-d.opts.Confidence)
 	if !d.opts.Until.IsZero() {
 		opts.Time = max(time.Until(d.opts.Until), time.Millisecond)
@@ -505,6 +509,7 @@ func (d *decider) simulate(ctx context.Context, engines Engines, riskShare float
 	if err != nil {
 		return d.leaveUndecided(err, open...)
 	}
+	d.opts.Allowance.Spend(StepsPerEvent * simulation.Events)
 	earlier := d.Simulation
 	d.Simulation = simulation
 	if earlier != nil {

@@ -119,11 +119,22 @@ func (s *greedySearch) confirmedSoftenings(causes []model.Cost) (confirmed []mod
 		if slices.ContainsFunc(confirmed, func(other model.Improvement) bool { return other.Subject == fix.Subject }) {
 			continue
 		}
-		after, err := s.opts.Rater.Simulate(s.ctx, s.change(fix.Edits, answer.Trial))
-		saving := answer.Saving(s.before.Rating, after)
-		if err == nil && saving.Low > 0 && saving.Value >= minSofteningShare*s.before.Down.Value {
+		if s.savesAtLeast(fix, minSofteningShare*s.before.Down.Value) {
 			confirmed = append(confirmed, fix)
 		}
 	}
 	return confirmed
+}
+
+// savesAtLeast reports whether a fix alone clearly helps, and lowers the unavailability by at least least. It takes the
+// full history only if a short one cannot tell.
+func (s *greedySearch) savesAtLeast(fix model.Improvement, least float64) bool {
+	if after, err := s.opts.Rater.Screen(s.ctx, fix.Edits, s.target.Name); err == nil {
+		if saving := answer.Saving(s.before.Rating, after); saving.Low > least || saving.High < least {
+			return saving.Low > least
+		}
+	}
+	after, err := s.opts.Rater.Simulate(s.ctx, s.change(fix.Edits, answer.Trial))
+	saving := answer.Saving(s.before.Rating, after)
+	return err == nil && saving.Low > 0 && saving.Value >= least
 }

@@ -1,7 +1,6 @@
 package improve
 
 import (
-	"context"
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
@@ -61,18 +60,26 @@ func (s *greedySearch) screen(c *prospect) bool {
 	return true
 }
 
-// simulateAhead uses idle cores for the next trials of some prospects, the likeliest first.
-func (s *greedySearch) simulateAhead(line []*prospect) {
+// clearlyMiss reports whether a short history shows that some steps miss a goal on the average.
+func (s *greedySearch) clearlyMiss(steps []*prospect) bool {
+	if s.opts.Requirement != nil {
+		return false
+	}
+	rating, err := s.opts.Rater.Screen(s.ctx, editsOfSteps(steps), s.target.Name)
+	return err == nil && rating.Down.Low > s.opts.Allowed
+}
+
+// simulateAhead uses idle cores for the next trials of some prospects, the likeliest first. stepsFor returns the steps
+// that the trial of a prospect rates.
+func (s *greedySearch) simulateAhead(line []*prospect, stepsFor func(*prospect) []*prospect) {
 	if q := s.opts.Requirement; q != nil && (q.IsObjective() || !s.unsolved) { // Those trials may use the solver.
 		return
 	}
-	s.opts.Rater.SimulateAhead(s.ctx, len(line), func(ctx context.Context, i int) {
-		steps := s.stepsWith(line[i])
-		if s.screens(line[i]) {
-			if _, err := s.opts.Rater.Screen(ctx, editsOfSteps(steps), s.target.Name); err == nil {
-				return
-			}
-		}
-		_, _ = s.opts.Rater.Simulate(ctx, s.changeOf(steps, answer.Trial)) // The trial itself handles an error.
-	})
+	var changes []answer.Change
+	for _, c := range line {
+		change := s.changeOf(stepsFor(c), answer.Trial)
+		change.Rough = s.screens(c)
+		changes = append(changes, change)
+	}
+	s.opts.Rater.SimulateAhead(s.ctx, changes)
 }

@@ -133,13 +133,12 @@ func Spread(r *model.Result, samples []model.Result) {
 	}
 }
 
-// RangeOf returns the 5th and 95th percentiles of all, with linear interpolation. all must have exactly Points
-// values.
+// RangeOf returns the 5th and 95th percentiles of all, with linear interpolation. all must have at least 20 values.
 func RangeOf(all []float64) *model.Range {
 	sorted := slices.Sorted(slices.Values(all))
 	quantile := func(share float64) float64 {
-		// sorted[i] estimates the quantile (i+0.5)/Points. Solve that for i, and interpolate between its neighbors.
-		index := share*Points - 0.5
+		// sorted[i] estimates the quantile (i+0.5)/len(all). Solve that for i, and interpolate between its neighbors.
+		index := share*float64(len(all)) - 0.5
 		i := int(index)
 		fraction := index - float64(i)
 		return sorted[i] + fraction*(sorted[i+1]-sorted[i])

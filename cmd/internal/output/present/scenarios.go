@@ -5,7 +5,6 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/report"
-	"nines/model"
 )
 
 // Scenarios returns the report of `eval --scenario all`: the results of the model as written, and their comparison with
@@ -25,9 +24,11 @@ func Scenarios(ctx context.Context, a *analyze.Analyzer, scenarios []*analyze.An
 	}
 	r := Evaluation(a, e, nil)
 	r.SetHeadline(a.Watched())
-	if err := compareScenarios(ctx, r, a, scenarios, verdicts); err != nil {
+	list, err := a.CompareScenarios(ctx, scenarios, verdicts)
+	if err != nil {
 		return nil, err
 	}
+	setScenarios(r, list)
 	for _, s := range append([]*analyze.Analyzer{a}, scenarios...) {
 		found, err := s.Results(ctx, s.ScenarioQuestion())
 		if err != nil {
@@ -41,14 +42,8 @@ func Scenarios(ctx context.Context, a *analyze.Analyzer, scenarios []*analyze.An
 	return r, nil
 }
 
-// compareScenarios adds the table of scenarios to r, the report on a. verdicts must include those on the SLOs of a.
-func compareScenarios(
-	ctx context.Context, r *report.Report, a *analyze.Analyzer, scenarios []*analyze.Analyzer, verdicts []model.Verdict,
-) error {
-	list, err := a.CompareScenarios(ctx, scenarios, verdicts)
-	if err != nil {
-		return err
-	}
+// setScenarios adds the table of scenarios to r.
+func setScenarios(r *report.Report, list []analyze.ScenarioResult) {
 	for _, s := range list {
 		r.AddScenario(report.Scenario{
 			Name:     s.Scenario.Variant.Scenario,
@@ -58,8 +53,7 @@ func compareScenarios(
 			Verdicts: s.Verdicts,
 			Others:   s.Others,
 			Leads:    s.Leads,
-			Seed:     a.Seed,
+			Seed:     s.Scenario.Seed,
 		})
 	}
-	return nil
 }

@@ -1,0 +1,46 @@
+package present
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/input/load"
+	"nines/model/modeltest"
+)
+
+// TestPageOnAnyCores checks that the plan, the scenarios and the charts are the same if other cores calculate them.
+func TestPageOnAnyCores(t *testing.T) {
+	const text = `param fix = 1h (30m to 2h)
+		scenario slow { fix = 2h }
+		component db { fails every 10d repair fix }
+		component vm { fails every 20d repair 1h }
+		crew ops x 1 { repairs vm }
+		service shop { runs vm x 2  needs db }
+		slo shop 99.7%`
+	pageOn := func(ctx context.Context, workers int) string {
+		m, err := load.NewFiles(strings.NewReader(text)).Open(ctx, []string{load.Stdin}, compiled.Variant{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		a := &analyze.Analyzer{Model: m, Options: analyze.Options{Limits: analyze.NewLimits(), Workers: workers}}
+		page, err := Page(ctx, a, PageOptions{})
+		if err != nil || len(page.Improved.Plans) != 1 || len(page.TimeCharts) != 2 {
+			t.Fatalf("got %+v and %v", page, err)
+		}
+		var html strings.Builder
+		if err := page.HTML(&html); err != nil {
+			t.Fatal(err)
+		}
+		return html.String()
+	}
+	engines := []context.Context{t.Context(), answer.WithoutSolver(t.Context())}
+	for i, ctx := range engines[:modeltest.Cases(1, 2)] {
+		if pageOn(ctx, 1) != pageOn(ctx, 5) {
+			t.Errorf("case %d: the page on five cores differs from that on one", i)
+		}
+	}
+}
