@@ -28,7 +28,7 @@ func (c *HealthCache) withReturns(p *Part, m Mode, courses []Mode, crewed bool) 
 		for _, course := range courses {
 			share := m.Every.Mean() / course.Every.Mean()
 			extra -= share * course.meanLength()
-			if p.removesMembers(course, w.By) {
+			if course.isNoticedBy(w.By) {
 				removed += share
 			}
 		}
@@ -38,7 +38,7 @@ func (c *HealthCache) withReturns(p *Part, m Mode, courses []Mode, crewed bool) 
 	}
 	slices.SortStableFunc(returns, func(a, b lateReturn) int { return cmp.Compare(a.mean, b.mean) })
 	for i, course := range courses {
-		keepsMembers := func(r lateReturn) bool { return !p.removesMembers(course, r.By) }
+		keepsMembers := func(r lateReturn) bool { return !course.isNoticedBy(r.By) }
 		courses[i].Returns = returnPhases(slices.DeleteFunc(slices.Clone(returns), keepsMembers))
 	}
 	return courses
@@ -67,13 +67,9 @@ func (m *Mode) meanLength() (seconds float64) {
 	return seconds
 }
 
-// removesMembers reports whether o has removed its members when a fault of p in the given course ends. An observer
-// without a Watch fails requests either way, so all faults count for it.
-func (p *Part) removesMembers(course Mode, o Observer) bool {
-	if p.HealthFor(o) == nil || !p.HasPhases() {
-		return true
-	}
-	return slices.ContainsFunc(course.stages(), func(s failureStage) bool { return s.split.Apply(s.condition, o) == Down })
+// isNoticedBy reports whether o has removed its members when a fault in mode m ends.
+func (m *Mode) isNoticedBy(o Observer) bool {
+	return slices.ContainsFunc(m.stages(), func(s failureStage) bool { return s.split.Apply(s.condition, o) == Down })
 }
 
 // returnPhases returns the phases in which the observers take their members back. returns is in order of time.

@@ -112,8 +112,8 @@ func (s *System) repairRules() map[int]repairRule {
 	return rules
 }
 
-// watchedOnlyBy returns p with the Watches of only the given observers. It reports false if the failures of p are no
-// longer those that its Declared modes and its Watches give.
+// watchedOnlyBy returns p with the Watches and Returns of only the given observers. It reports false if the failures of
+// p are no longer those that these and its Declared modes give.
 func (p *Part) watchedOnlyBy(set Observers, rule repairRule) (Part, bool) {
 	same, ok := p.rewatched(AllObservers, rule)
 	if !ok || !reflect.DeepEqual(same.Modes, p.Modes) || !reflect.DeepEqual(same.Automaton, p.Automaton) {
@@ -122,7 +122,7 @@ func (p *Part) watchedOnlyBy(set Observers, rule repairRule) (Part, bool) {
 	return p.rewatched(set, rule)
 }
 
-// rewatched translates the declared modes of p again, with the Watches of only the given observers.
+// rewatched translates the declared modes of p again, for only the given observers.
 func (p *Part) rewatched(set Observers, rule repairRule) (Part, bool) {
 	q := *p
 	q.Watches = watchesBy(set, p.Watches)

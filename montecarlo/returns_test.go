@@ -95,3 +95,37 @@ func solvedDowntime(t *testing.T, sys *model.System, name string) (*model.Result
 	}
 	return &results[0], v.Value
 }
+
+// A fault of 2 minutes and a return of 135 s together always outlast the detection, so each costs 3 + 5 minutes.
+func TestReturnStartsFailover(t *testing.T) {
+	sys := simtest.Load(t, `domain node[2] { fails every 10d repair fixed(2m) }
+		component pod { never fails }
+		service e { runs pod x 2 in node[1] health check every 30s fall 2 rise 5 }
+		service w { runs pod x 2 in node[2] health check every 30s fall 2 rise 5 }
+		standby a { e, w detect fixed(3m) switch fixed(5m) }
+		service s { needs a }`)
+	solved, got := solvedDowntime(t, sys, "s")
+	if want := 8.0 / (10 * 24 * 60); math.Abs(got/want-1) > 0.01 {
+		t.Errorf("got %g, want %g", got, want)
+	}
+	checkSameDowntime(t, solved, resultNamed(t, simulatedTogether(t, sys), "s"), 0.01)
+}
+
+// Only the faults that outlast the detection of 30 to 60 s have a return, even beside an unrelated failover.
+func TestShortFaultHasNoReturn(t *testing.T) {
+	sys := simtest.Load(t, `domain node[2] { fails every 10d repair 20s }
+		component pod { never fails }
+		service a { runs pod x 2 in node[1] health check every 30s fall 2 rise 5 }
+		service e { runs pod x 2 in node[1] }
+		service w { runs pod x 2 in node[2] }
+		standby z { e, w detect 3m switch 5m }`)
+	got := 0.0
+	for _, m := range sys.Parts[0].Modes {
+		if m.Returns != nil {
+			got += 10 * 24 * 3600 / m.Every.Mean()
+		}
+	}
+	if want := 20.0 / 30 * (math.Exp(-30.0/20) - math.Exp(-60.0/20)); math.Abs(got/want-1) > 1e-3 {
+		t.Errorf("A share of %g of the faults has a return, want %g.", got, want)
+	}
+}

@@ -2,11 +2,13 @@ package lower
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
 	"sync"
 
+	"nines/dsl/internal/walk"
 	"nines/model"
 )
 
@@ -21,28 +23,61 @@ const littleChange = 0.01 / overlapMargin
 // makes its faults rarer for the others too.
 const mostTimeReturning = 0.002
 
-// markLateReturns sets returnsLate and keepsMembers for the watchers of a disputed part.
-func (l *Graph) markLateReturns(d watchedPart) {
-	// A failover or load balancer further up must not learn of a failure from a pool that is down as a whole.
-	isWatchedAbove := slices.ContainsFunc(d.watchers, func(w watcher) bool { return !w.isDirect })
-	for i := range d.watchers {
-		w := &d.watchers[i]
-		w.returnsLate = l.needsOwnReturn(d, *w)
-		w.keepsMembers = w.returnsLate && !w.reroutes && !isWatchedAbove
+// mostReturns limits the different settings that get their own return time. On nodes with ten, a simulation took three
+// times as long, and the downtime changed by 4%.
+const mostReturns = 3
+
+// markLateReturns sets returnsLate for the watchers whose settings lose the most requests after a repair.
+func (l *Graph) markLateReturns(disputed []watchedPart, graph watchGraph) {
+	watchers := map[string][]*watcher{} // by returnSettings
+	lost := map[string]float64{}
+	for _, d := range disputed {
+		p := &l.sys.Parts[d.part]
+		for i, w := range d.watchers {
+			if !l.canReturnLate(d, w, graph) {
+				continue
+			}
+			for _, x := range l.returnDeviations(d, w) {
+				key := returnSettings(w, p)
+				chance, _ := x.outage(0)
+				lost[key] += chance * (1 - x.spared) * x.seconds / p.DeclaredModes()[x.mode].Every.Mean()
+				watchers[key] = append(watchers[key], &d.watchers[i])
+			}
+		}
+	}
+	keys := slices.Sorted(maps.Keys(lost))
+	slices.SortStableFunc(keys, func(a, b string) int { return cmp.Compare(lost[b], lost[a]) })
+	for _, key := range keys[:min(len(keys), mostReturns)] {
+		for _, w := range watchers[key] {
+			w.returnsLate = true
+		}
 	}
 }
 
-// needsOwnReturn reports whether a watcher of a disputed part should take its members back in its own time.
-func (l *Graph) needsOwnReturn(d watchedPart, w watcher) bool {
+// returnSettings returns a text that is equal for the watchers that take their members in p back at the same time.
+func returnSettings(w watcher, p *model.Part) string {
+	return fmt.Sprintf("%#v", effectiveHealth(w.health, p))
+}
+
+// canReturnLate reports whether a watcher of a disputed part can take its members back in its own time.
+func (l *Graph) canReturnLate(d watchedPart, w watcher, graph watchGraph) bool {
 	p := &l.sys.Parts[d.part]
 	if p.Kind != model.Domain || !w.isDirect || !w.health.Removes() || w.health.Standby {
+		return false
+	}
+	// A pool that is down as a whole must not reveal a hang to a failover above it, or hide a crash from a load balancer.
+	isMisled := func(other watcher) bool {
+		return !other.isDirect && (p.CanHang() || !other.ofServices) &&
+			walk.Reachable([]int{w.node}, graph.hardUsers)[other.node]
+	}
+	if !w.reroutes && slices.ContainsFunc(d.watchers, isMisled) {
 		return false
 	}
 	returning := 0.0
 	for _, m := range p.DeclaredModes() {
 		returning += l.returnTime(d, w.health, m) / m.Every.Mean()
 	}
-	return returning > 0 && returning <= mostTimeReturning && l.returnDeviations(d, w) != nil
+	return returning > 0 && returning <= mostTimeReturning
 }
 
 // setReturns sets the Returns of a disputed part. It leaves out an observer whose groups differ in them.

@@ -120,11 +120,10 @@ func (l *Graph) harmOfSteps(observed *model.System, pool int, e exposure) (total
 		if p.Declared == nil || members == nil {
 			continue
 		}
-		o := l.sys.Parts[members[0]].Observer
 		if p.Returns != nil && l.overlapNeeded(watcher{node: pool, health: n.Health}, watchedPart{part: part}).failures == 0 {
 			for _, m := range p.Modes {
 				if m.Returns != nil {
-					total = withHarm(total, 1/m.Every.Mean(), e.harm(l.sys, blurredReturn(p, m, o, n.Health)))
+					total = withHarm(total, 1/m.Every.Mean(), e.harm(l.sys, blurredReturn(p, m, n.Health)))
 				}
 			}
 		}
@@ -140,7 +139,7 @@ func (l *Graph) harmOfSteps(observed *model.System, pool int, e exposure) (total
 			continue
 		}
 		for _, m := range p.Modes {
-			d := blurredDetection(m, o, delayIn(m, n.Health, p))
+			d := blurredDetection(m, l.sys.Parts[members[0]].Observer, delayIn(m, n.Health, p))
 			total = withHarm(total, 1/m.Every.Mean(), misdirected.harm(l.sys, d))
 		}
 	}
@@ -166,11 +165,11 @@ func blurredEnd(m model.Mode, h *model.Health) deviation {
 }
 
 // blurredReturn returns the deviation from the Returns of the mode m of p, which have only the right mean for the
-// observer o with the settings h. If they follow only the faults that its check notices, each varies by one interval.
-func blurredReturn(p *model.Part, m model.Mode, o model.Observer, h *model.Health) deviation {
+// settings h. If they follow only the faults that a check notices, each varies by one interval.
+func blurredReturn(p *model.Part, m model.Mode, h *model.Health) deviation {
 	longest := h.LongestReadmission() + h.Wait()
 	near := endsWithin(m, longest+longestDelay(h, crashDelay(h)), 1)
-	if hasCourses := len(p.Modes) > len(p.Declared); hasCourses && p.HealthFor(o) != nil && h.Eject == 0 {
+	if hasCourses := len(p.Modes) > len(p.Declared); hasCourses && h.Eject == 0 {
 		longest = min(longest, float64(len(m.Returns))*h.Check.Every)
 	}
 	return deviation{seconds: longest / 4, longest: longest, outage: func(limit float64) (longer, decided float64) {

@@ -28,14 +28,15 @@ func (l *Graph) assignObservers(disputed []watchedPart) {
 		p := &l.sys.Parts[d.part]
 		for _, w := range d.watchers {
 			h := detectionOf(w.health, p)
-			text := fmt.Sprintf("%q %#v", p.Template, h)
-			if w.returnsLate {
-				text += fmt.Sprintf(" %t %#v", w.detects(), effectiveHealth(w.health, p))
-			} else if !w.reroutes || w.ofServices || h == nil && !p.CanHang() {
+			if !w.detects() || w.ofServices || h == nil && !p.CanHang() {
 				continue
 			}
+			texts := []string{fmt.Sprintf("%q %#v", p.Template, h)}
+			if w.returnsLate {
+				texts = append(texts, returnSettings(w, p))
+			}
 			for _, member := range l.membersIn(w.node, d.part) {
-				settings[member] = append(settings[member], text)
+				settings[member] = append(settings[member], texts...)
 			}
 		}
 	}

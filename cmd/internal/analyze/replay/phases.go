@@ -64,9 +64,7 @@ func (f *scriptedFailure) returnsAfter(m model.Mode) (phases []model.Phase) {
 	}
 	var unaware model.Observers // they have not removed their members
 	if m.Repair.Mean() == 0 {
-		for _, w := range watched.Watches {
-			unaware |= w.By.Set() & m.Phases[len(m.Phases)-1].Unaware()
-		}
+		unaware = m.Phases[len(m.Phases)-1].Unaware()
 	}
 	for _, phase := range watched.Modes[longest].Returns {
 		phase.Split.Observers |= unaware

@@ -177,8 +177,7 @@ func (s *scriptedSystem) newSite(m member, f fault) *site {
 	result := &site{name: s.sys.Parts[part].Name, part: part, evidence: evidenceOf(s.log.sys, part, modes)}
 	for _, mode := range modes {
 		failure := s.addScriptedFailure(part, mode, health)
-		isShared := part == m.part && (s.observed.Parts[part].HasPhases() || s.observed.Parts[part].Returns != nil)
-		if isShared && mode.Kind != model.FailByzantine {
+		if part == m.part && s.observed.Parts[part].HasPhases() && mode.Kind != model.FailByzantine {
 			failure.phased = &phasedFailure{
 				watched: &s.observed.Parts[part],
 				modes:   map[string]int{},

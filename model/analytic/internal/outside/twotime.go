@@ -385,7 +385,13 @@ func stateJointProbs(a *model.Automaton, t float64) jointMatrix {
 	for i, m := range states.Moves {
 		states.Moves[i].Rate *= residualRateFactor(&a.States[m.From], t)
 	}
-	return markovJointProbs(states, t)
+	joint := markovJointProbs(states, t)
+	for state := range joint {
+		if row := laterStages(a, states.Pi, state, t); row != nil {
+			joint[state] = row
+		}
+	}
+	return joint
 }
 
 // residualRateFactor returns a factor that corrects the rates out of the component state s for times that are not
@@ -396,8 +402,7 @@ func stateJointProbs(a *model.Automaton, t float64) jointMatrix {
 // The factor is 1 if t is 0, if s is up, or if all transitions out of s have exponential times.
 func residualRateFactor(s *model.State, t float64) float64 {
 	laws := s.Laws()
-	hasMemory := slices.ContainsFunc(laws, func(l dist.Law) bool { return !dist.Memoryless(l) })
-	if t == 0 || s.Condition == model.Up || !hasMemory {
+	if t == 0 || s.Condition == model.Up || !slices.ContainsFunc(laws, hasMemory) {
 		return 1
 	}
 	mean := dist.Race(laws).Mean // the mean time until the first of the transitions occurs
