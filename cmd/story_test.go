@@ -211,7 +211,7 @@ func checkWorseIsWorse(t *testing.T, text string, kind missedKind) {
 	}
 }
 
-// TestClearVerdicts checks that a chart which needs no evaluation still has the verdict of eval, at any margin.
+// TestClearVerdicts checks that a chart which needs no evaluation still has the right verdict, at wide and close margins.
 func TestClearVerdicts(t *testing.T) {
 	// The downtime is about 2 h in 20 d, which makes 99.585 %.
 	const design = `component web { fails every 20d repair 2h }

@@ -31,6 +31,19 @@ func (t *Text) Scenarios() (list []model.Improvement) {
 	return list
 }
 
+// Assignments returns some edits of one of the Scenarios as the scenario writes them, such as "undo = 100s".
+func (t *Text) Assignments(edits []model.Edit) (list []string) {
+	t.parseFiles()
+	for _, e := range edits {
+		for _, p := range syntax.OfType[*syntax.Param](t.main.Statements) {
+			if valueAndRange(p).ModelPos() == e.At {
+				list = append(list, p.Name.Text+" = "+e.Text)
+			}
+		}
+	}
+	return list
+}
+
 // settingEdits returns the edits that write the values of settings into the declarations of their params. It returns
 // nil if a setting names a param that the given map lacks.
 func (t *Text) settingEdits(settings []*syntax.Setting, params map[string]*syntax.Param) (edits []model.Edit) {

@@ -54,8 +54,8 @@ type Explained struct {
 	Wanted       int                // the number of targets that should have an explanation
 
 	// The remaining fields are set only if there is a summary.
-	Chosen        []string               // the headline services, which the summary is about
-	Story         summary.Story          // empty if a limit was reached
+	Chosen        []string // the headline services, which the summary is about
+	Story         summary.Story
 	SimulatedMTTF map[string]model.Value // by the name of the service; these are in Explanations too
 }
 
@@ -389,10 +389,15 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 		}
 	}
 	e.Story, err = a.Story(half)
-	if answer.IsLimit(err) || half.Err() != nil {
-		return nil
+	if err == nil || !answer.IsLimit(err) && half.Err() == nil {
+		return err
 	}
-	return err
+	var undecided []model.Verdict
+	for _, q := range answer.Requirements(a.System, a.Targets) {
+		undecided = append(undecided, model.Verdict{Requirement: q, Status: model.Undecided})
+	}
+	e.Story = a.storyOf(e.Results, undecided)
+	return nil
 }
 
 // AddTimes adds to steady-state results the other measures of a summary, such as the time to failure. A limit or a

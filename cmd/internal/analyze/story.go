@@ -25,7 +25,7 @@ func (a *Analyzer) Story(ctx context.Context) (summary.Story, error) {
 	}
 	requirements := answer.Requirements(a.System, a.Targets)
 	if verdicts := a.clearVerdicts(ctx, requirements); verdicts != nil {
-		return a.storyOf(nil, verdicts), nil
+		return a.storyOf(nil, verdicts), nil // not remembered, so that a later story has the values
 	}
 	verdicts, err := a.decideQuickly(ctx, answer.StoryVerdicts, requirements)
 	if err != nil {

@@ -50,23 +50,16 @@ func (p *planner) subsetsOf(scenario model.Improvement, all []model.Improvement)
 		part := scenario
 		part.Edits = slices.Delete(slices.Clone(scenario.Edits), i, i+1)
 		if sys := p.opts.Rater.Load(part.Edits); sys != nil && whole != nil && len(sys.Parts) < len(whole.Parts) {
-			part.Subject.Detail = changedParams(p.sys, sys)
+			part.Subject.Detail = lists.And(p.opts.Rater.Text.(scenarioText).Assignments(part.Edits))
 			subsets = append(subsets, part)
 		}
 	}
 	return subsets
 }
 
-// changedParams lists the params that have another value in after, as in "canary = 10%".
-func changedParams(before, after *model.System) string {
-	var settings []string
-	for _, param := range after.Params {
-		differs := func(old model.Param) bool { return old.Name == param.Name && old.Value != param.Value }
-		if slices.ContainsFunc(before.Params, differs) {
-			settings = append(settings, param.Name+" = "+param.Worth)
-		}
-	}
-	return lists.And(settings)
+// A scenarioText is the source that Options.Scenarios come from.
+type scenarioText interface {
+	Assignments([]model.Edit) []string
 }
 
 // savesAsMuch reports whether a part of a scenario can replace the whole. The rest must not measurably lower the downtime
@@ -97,5 +90,9 @@ func (p *planner) savesAsMuch(part, whole model.Improvement) bool {
 	}
 	every := func(*model.Requirement) bool { return true }
 	missed := Missed(p.unmetered, p.opts.Rater, part.Edits, every)
-	return missed == nil || slices.Equal(missed, Missed(p.unmetered, p.opts.Rater, whole.Edits, every))
+	if missed == nil {
+		return true
+	}
+	missedAnyway := Missed(p.unmetered, p.opts.Rater, whole.Edits, every)
+	return !slices.ContainsFunc(missed, func(text string) bool { return !slices.Contains(missedAnyway, text) })
 }

@@ -23,13 +23,16 @@ import (
 // Users call whatever nothing depends on. If only one of these, or of the services with an SLO, has a requirement and is
 // no dependency of another such service, it stands alone. If none has a requirement, the Public services are chosen.
 func Choose(sys *model.System, selected []string) []string {
+	return chooseAmong(sys, withoutCalledStores(sys, candidates(sys)), selected)
+}
+
+func chooseAmong(sys *model.System, all []model.Target, selected []string) []string {
 	if len(selected) > 0 {
 		return namesOf(targetsNamed(sys, selected))
 	}
 	if entries := lists.Filter(sys.Targets, func(t model.Target) bool { return t.Entry }); len(entries) > 0 {
 		return namesOf(entries)
 	}
-	all := candidates(sys)
 	top := namesOf(topLevel(sys, foreground(sys, all)))
 	required := lists.Filter(withRequirements(sys, all), func(t model.Target) bool {
 		return slices.Contains(top, t.Name) || t.Public || t.Kind == "service" && hasSLO(sys, t.Name)
@@ -69,6 +72,24 @@ func candidates(sys *model.System) []model.Target {
 		return services
 	}
 	return whole
+}
+
+// withoutCalledStores removes the stores whose reads or writes another of the targets needs, as in `needs db.write`.
+func withoutCalledStores(sys *model.System, targets []model.Target) []model.Target {
+	var callers []int
+	for _, t := range targets {
+		if t.Kind != "store" && !t.Background {
+			callers = append(callers, t.Node)
+		}
+	}
+	below := sys.Below(callers...)
+	isCalled := map[string]bool{}
+	for _, view := range sys.Targets {
+		if view.Kind == "store" && below[view.Node] {
+			isCalled[ViewOf(sys, view)] = true
+		}
+	}
+	return lists.Filter(targets, func(t model.Target) bool { return !isCalled[t.Name] })
 }
 
 func isSystem(t model.Target) bool { return t.Kind == "system" }

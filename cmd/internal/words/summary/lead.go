@@ -119,11 +119,17 @@ func (s Story) usersOfData(q *model.Requirement) []string {
 		return nil
 	}
 	sys := s.System
-	needsIt := func(t model.Target) bool { return sys.Below(t.Node)[sys.Targets[q.Target].Node] }
+	store := s.ServiceOf(q)
+	views := lists.Filter(sys.Targets, func(t model.Target) bool { return t.Name == store || ViewOf(sys, t) == store })
+	needsIt := func(t model.Target) bool {
+		below := sys.Below(t.Node)
+		return slices.ContainsFunc(views, func(view model.Target) bool { return below[view.Node] })
+	}
 	if users := lists.Filter(targetsNamed(sys, s.Headline), needsIt); users != nil {
 		return namesOf(users)
 	}
-	users := lists.Filter(topLevel(sys, foreground(sys, candidates(sys))), needsIt)
+	top := topLevel(sys, foreground(sys, withoutCalledStores(sys, candidates(sys))))
+	users := lists.Filter(top, needsIt)
 	return namesOf(users[:min(1, len(users))])
 }
 

@@ -22,11 +22,11 @@ func Recorded(sys *model.System, selected []string) []string {
 // Watched returns the main services among the Recorded ones. A gate watches them even if the headline is a service above
 // them.
 func Watched(sys *model.System, selected []string) []string {
-	headline := targetsNamed(sys, Choose(sys, selected))
+	all := candidates(sys)
+	headline := targetsNamed(sys, chooseAmong(sys, all, selected))
 	if len(selected) > 0 || len(headline) == 0 || headline[0].Entry {
 		return namesOf(headline)
 	}
-	all := candidates(sys)
 	systems := lists.Filter(all, isSystem)
 	required := topLevel(sys, withRequirements(sys, systems))
 	if required == nil {
