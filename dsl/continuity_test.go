@@ -59,6 +59,10 @@ var twinDesigns = map[string]twinDesign{
 			"service front { demand 80 rps runs 1 of (r1, r2‹, r3›) } service s { demand 10 rps needs db }",
 		twin: "service r# { fails every 30d repair 1h capacity ~60% needs db }",
 	},
+	"latencies with demand": {
+		shared: "standby g { a1, a2‹, a3› } service s { demand 50 rps calls g timeout 100ms «|retry 1» }",
+		twin:   "component a# { fails every 30d repair 1h capacity ~200 rps answers in ~100ms }",
+	},
 	"hours": {
 		shared: "component db { fails every 60d repair 1h }\n" +
 			"service s { hours mon-fri 08:00-18:00 «needs r1 else r2‹ else r3›|needs r1, r2‹, r3›» }",

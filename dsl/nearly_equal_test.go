@@ -56,16 +56,16 @@ func TestEmptyRotationSendsNothing(t *testing.T) {
 	}
 }
 
-// The range of averaged errors also covers a service whose capacity gets their retries.
+// The range of averaged errors also covers a service whose capacity gets the failed requests.
 func TestLoadFromAveragedErrors(t *testing.T) {
 	const design = `component a { fails every 30d repair 1h errors %d%% } component b { fails every 30d repair 1h errors %d%% }
 		standby g { a, b } component pod { never fails capacity 100 rps } service spare { runs pod }
-		service front { demand 100 rps needs g else spare } service s { demand 90 rps needs spare }`
+		service front { demand 100 rps needs g else spare } service s { demand 95 rps needs spare }`
 	down := func(a, b int) model.Estimate {
 		text := fmt.Sprintf(design, a, b)
 		return widened(t, text, solvedWithMTTF(t, text), model.Unavailability)
 	}
-	if got, best, worst := down(1, 17), down(1, 1), down(17, 17); got.Low > best.Value || got.High < worst.Value {
+	if got, best, worst := down(6, 7), down(6, 6), down(7, 7); got.Low > best.Value || got.High < worst.Value {
 		t.Errorf("got %v, want a range from %g to %g", got, best.Value, worst.Value)
 	}
 }

@@ -107,8 +107,8 @@ func (r *Result) extremes(v Value, budget float64) (low, high, little float64) {
 		return t.Error.scaled(v)
 	}
 	averagesMembers := t.Approximation == TimeoutShares || t.Approximation == UnequalErrors
-	if averagesMembers && v.Measure.subject() == ofIncidents { // It matters which member answers, and when.
-		return math.NaN(), math.NaN(), 0
+	if averagesMembers && v.Measure.subject() == ofIncidents && !v.Measure.isMeanOfRequests() {
+		return math.NaN(), math.NaN(), 0 // It matters which member answers, and when.
 	}
 	added, omitted := t.Error.Added, t.Error.Omitted
 	byRequests := func(scale float64) (low, high, little float64) {

@@ -89,6 +89,7 @@ func (l *Graph) markSimplifiedLoads() {
 func (l *Graph) MarkApproximatedTargets() {
 	l.markSimplifiedLoads()
 	l.markLateAnswers()
+	l.markAveragedLatencies()
 	l.markTimingErrors()
 	l.markAveragedErrors()
 }
@@ -113,16 +114,17 @@ func (l *Graph) markTimingErrors() {
 	}
 }
 
-// markLateAnswers marks each target that depends on a node whose late answers are approximated. The retries of late
-// requests add to the loads, so it also marks the targets that depend on a capacity that such requests use.
+// markLateAnswers marks each target that depends on a node whose late answers have an unknown error. The retries of
+// late requests add to the loads, so it also marks the targets that depend on a capacity that such requests use.
 func (l *Graph) markLateAnswers() {
 	if len(l.approximateLate) == 0 {
 		return
 	}
-	above := l.nodesAbove(func(node int) bool { return l.approximateLate[node] })
+	isUnknown := func(node int) bool { return l.approximateLate[node] && l.lateByMember[node] == nil }
+	above := l.nodesAbove(isUnknown)
 	var calls []int
 	for node := range l.sys.Nodes {
-		if l.approximateLate[node] || above[node] && l.sys.Nodes[node].Call != nil {
+		if isUnknown(node) || above[node] && l.sys.Nodes[node].Call != nil {
 			calls = append(calls, node)
 		}
 	}
@@ -136,11 +138,8 @@ func (l *Graph) markLateAnswers() {
 	for i := range l.sys.Targets {
 		t := &l.sys.Targets[i]
 		for node, isBelow := range l.sys.Below(t.Node) {
-			switch {
-			case isBelow && changesLoad(node):
+			if isBelow && (isUnknown(node) || changesLoad(node)) {
 				t.Approximate(model.TimeoutShares, false)
-			case isBelow && l.approximateLate[node]:
-				l.bracket(t, model.TimeoutShares, l.lateSpread(node))
 			}
 		}
 	}

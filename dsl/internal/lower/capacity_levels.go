@@ -84,9 +84,12 @@ func (l *Graph) DivideRequests(g LimitedGroup) int {
 	for i, level := range levels {
 		gate := isUp
 		if i > 0 {
-			gate = addLevelGate(classes, level, add)
-			if fewest, _ := membersFor(classes, level); fewest < least {
-				gate = add(model.NewNode(model.Series, isUp, gate))
+			fewest, most := membersFor(classes, level)
+			gate = add(KOfN(most, members))
+			if fewest < most {
+				exact := model.NewNode(model.Series, isUp, addLevelGate(classes, level, add))
+				exact.View = &model.View{Of: gate} // diagrams show how many members are always enough
+				gate = add(exact)
 			}
 		}
 		if i == len(levels)-1 {

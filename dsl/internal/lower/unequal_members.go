@@ -56,16 +56,40 @@ func (l *Graph) bracket(t *model.Target, why model.Approximation, s *spread) {
 	}
 }
 
-// lateSpread returns the spread from the late answers at a node, or nil if it is unknown.
-func (l *Graph) lateSpread(node int) *spread {
-	if l.lateByMember[node] == nil {
-		return nil
+// bracketCall brackets the targets for the call at a node. failed is the spread of its failed requests. One of its tries
+// fails at the rate assumed, instead of the rate of one of the members.
+func (l *Graph) bracketCall(node int, why model.Approximation, failed *spread, assumed model.Prob, members []model.Prob) {
+	tries := spreadOf(assumed, members, func(rate model.Prob) float64 { return float64(1+l.written[node].Call.Retry) * rate.P })
+	above := l.nodesAbove(func(other int) bool { return l.sys.Original(other) == l.sys.Original(node) })
+	overloaded := l.aboveLoadsFrom(node, above, tries.more)
+	if max(tries.less, tries.more) > smallLoadChange {
+		tries = nil
 	}
-	call := *l.written[node].Call
-	return spreadOf(call.Late, l.lateByMember[node], func(late model.Prob) float64 {
-		call.Late = late
-		return l.sys.Through(&call).Q
-	})
+	for i := range l.sys.Targets {
+		t := &l.sys.Targets[i]
+		if above[t.Node] {
+			l.bracket(t, why, failed)
+		}
+		if overloaded[t.Node] { // Each further try can displace one request.
+			l.bracket(t, why, tries)
+		}
+	}
+}
+
+// smallLoadChange is the relative change of a load that is taken to cause no further outages. It was chosen, not derived.
+const smallLoadChange = 0.01
+
+// markAveragedLatencies brackets the targets for each call whose late answers are an average over known members.
+func (l *Graph) markAveragedLatencies() {
+	for _, node := range slices.Sorted(maps.Keys(l.lateByMember)) {
+		call := *l.written[node].Call
+		assumed := call.Late
+		failed := spreadOf(assumed, l.lateByMember[node], func(late model.Prob) float64 {
+			call.Late = late
+			return l.sys.Through(&call).Q
+		})
+		l.bracketCall(node, model.TimeoutShares, failed, assumed, l.lateByMember[node])
+	}
 }
 
 // noteAveragedErrors reports that the members of a group get one error rate.
@@ -83,21 +107,8 @@ func (l *Graph) markAveragedErrors() {
 			if !slices.ContainsFunc(l.lossyCalls[n.Call].sources, func(s lossSource) bool { return s.node == group }) {
 				continue
 			}
-			s := l.errorSpread(group, l.lossyCalls[n.Call])
-			above := l.nodesAbove(func(other int) bool { return other == node || l.sys.Original(other) == l.sys.Original(node) })
-			errors := spreadOf(l.usualErrors(group), l.memberErrors(group), func(rate model.Prob) float64 {
-				return float64(1+n.Call.Retry) * rate.P
-			})
-			overloaded := l.aboveLoadsFrom(node, above, errors.more)
-			for i := range l.sys.Targets {
-				t := &l.sys.Targets[i]
-				if above[t.Node] {
-					l.bracket(t, model.UnequalErrors, s)
-				}
-				if overloaded[t.Node] { // Each further try can displace one request.
-					l.bracket(t, model.UnequalErrors, errors)
-				}
-			}
+			failed := l.errorSpread(group, l.lossyCalls[n.Call])
+			l.bracketCall(node, model.UnequalErrors, failed, l.usualErrors(group), l.memberErrors(group))
 		}
 	}
 }
