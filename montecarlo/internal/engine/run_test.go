@@ -50,7 +50,7 @@ func TestUntilFailure(t *testing.T) {
 	}
 }
 
-// TestUntilFailureStops checks that a life ends at once at the outage, at the limit on events and on an interrupt.
+// TestUntilFailureStops checks that a life ends at the outage, at the limit on events and on an interrupt.
 func TestUntilFailureStops(t *testing.T) {
 	interrupted, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -58,19 +58,22 @@ func TestUntilFailureStops(t *testing.T) {
 		for _, c := range []struct {
 			system  string
 			ctx     context.Context
-			events  int64 // at most
+			limit   int64
+			events  int64
 			outages float64
 		}{
-			{system: "a", ctx: t.Context(), events: 1, outages: 1},
-			{system: "1 of a x 6", ctx: t.Context(), events: 100},
-			{system: "1 of a x 6", ctx: interrupted, events: 1},
+			{system: "a", ctx: t.Context(), limit: 100, events: 1, outages: 1},
+			{system: "1 of a x 6", ctx: t.Context(), limit: 100, events: 100},
+			{system: "1 of a x 6", ctx: interrupted, limit: 1 << 20, events: eventsPerCheck},
 		} {
 			x := compiled(t, simtest.Load(t, component+"system s = "+c.system))
-			x.Attach(c.ctx)
 			x.BeginRun(FromNewSystem)
-			x.UntilFailure(100)
+			x.MayContinue()
+			x.Ctx = c.ctx // an interrupt comes just after a check
+			x.UntilFailure(c.limit)
 			want := stats.Vector{stats.TimeToOutage: x.Elapsed, stats.FirstOutageCount: c.outages}
-			if x.Events > c.events || x.Sums[0] != want {
+			isOnTime := x.Events == c.events || x.Stopped && x.Events < c.events // new states bring a check forward
+			if !isOnTime || x.Sums[0] != want {
 				t.Errorf("%s, %s: got %v after %d events, want %v after %d",
 					loop, c.system, x.Sums[0], x.Events, want, c.events)
 			}
@@ -90,6 +93,28 @@ func TestUntilFailureAtRest(t *testing.T) {
 		want := stats.Vector{stats.TimeToOutage: x.Elapsed, stats.NeverFails: 1}
 		if x.Events != 1 || !(x.Elapsed < simtest.Day) || x.Sums[0] != want {
 			t.Errorf("%s: got %v after %d events, want %v after 1", life, x.Sums[0], x.Events, want)
+		}
+	}
+}
+
+// TestStationaryWeibullStart checks that the unavailability is MTTR/(MTTF + MTTR) from the first hours of a run of the
+// steady state. Wrong remaining times would make it swing.
+func TestStationaryWeibullStart(t *testing.T) {
+	const runs, want = 20_000, 0.3
+	x := compiled(t, simtest.Load(t, `
+		component a { fails every weibull(shape 5, mean 7h) repair weibull(shape 3, mean 3h) }
+		system s = a`))
+	var down [8]float64 // by hour
+	for range runs {
+		x.BeginRun(FromSteadyState)
+		for hour := range down {
+			x.RunFor(simtest.Hour)
+			down[hour] += float64(x.NumRecovering) / runs
+		}
+	}
+	for hour, got := range down {
+		if math.Abs(got-want) > 4*math.Sqrt(want*(1-want)/runs) {
+			t.Errorf("after %d h: got %g, want %g", hour+1, got, want)
 		}
 	}
 }

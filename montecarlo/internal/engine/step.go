@@ -88,8 +88,7 @@ func (x *Process) Step(p *Pool, maxTime float64) bool {
 	if len(x.TimedModules) > 0 {
 		x.ExpireDueTimers()
 	}
-	// This equals x.MayContinue(), but avoids the call while no check of the context is due.
-	return (x.Events < x.nextCheck && !x.Stopped) || x.MayContinue()
+	return x.MayContinue()
 }
 
 // The current failure rate is normally calculated by subtracting from the initial rate. If the result falls below
