@@ -55,7 +55,8 @@ func (h history) end() float64 {
 //
 // The failed requests in excess of that share are a piecewise linear function of the time. Its slope changes whenever
 // the present or the start of the lookback reaches another stretch, so the crossings of 0 are found exactly.
-func (h history) exceeds(share, lookback float64) (found []engine.Interval) {
+func (h history) exceeds(share, lookback float64, memory []engine.Interval) []engine.Interval {
+	found := memory[:0]
 	share *= 1 + burnTolerance
 	slopeOf := func(i int) float64 { return (h[i].failing - share) * h[i].traffic }
 	now, excess := 0.0, 0.0
@@ -118,28 +119,35 @@ func appendCommon(list, a, b []engine.Interval) []engine.Interval {
 	return list
 }
 
+// pageMemory holds the lists of history.page, so that the next call can overwrite them.
+type pageMemory struct{ long, short, byRule, incidents []engine.Interval }
+
 // firing returns the intervals in which the alert of slo fires.
-func (h history) firing(slo SLO) (joined []engine.Interval) {
-	var byRule []engine.Interval
+func (h history) firing(slo SLO, m *pageMemory) []engine.Interval {
+	m.byRule = m.byRule[:0]
 	for _, rule := range pagingRules {
 		share := scaledBurn(rule.burnRate, slo.Window) * slo.Allowed
-		byRule = appendCommon(byRule, h.exceeds(share, rule.long), h.exceeds(share, rule.short))
+		m.long = h.exceeds(share, rule.long, m.long)
+		m.short = h.exceeds(share, rule.short, m.short)
+		m.byRule = appendCommon(m.byRule, m.long, m.short)
 	}
-	slices.SortFunc(byRule, func(a, b engine.Interval) int { return cmp.Compare(a.Begin, b.Begin) })
-	for _, next := range byRule {
+	slices.SortFunc(m.byRule, func(a, b engine.Interval) int { return cmp.Compare(a.Begin, b.Begin) })
+	joined := m.byRule[:0]
+	for _, next := range m.byRule {
 		joined = appendJoined(joined, next)
 	}
 	return joined
 }
 
 // incidents returns the unbroken intervals with a burn rate above 1.
-func (h history) incidents(allowed float64) (found []engine.Interval) {
+func (h history) incidents(allowed float64, m *pageMemory) []engine.Interval {
+	m.incidents = m.incidents[:0]
 	for _, s := range h {
 		if s.failing > allowed*(1+burnTolerance) {
-			found = appendJoined(found, s.Interval)
+			m.incidents = appendJoined(m.incidents, s.Interval)
 		}
 	}
-	return found
+	return m.incidents
 }
 
 // paging holds what the alert did in one interval of a history.
@@ -152,9 +160,9 @@ type paging struct {
 }
 
 // page applies the alert to h, and returns what it did within counted. counted must not divide a stretch.
-func (h history) page(slo SLO, counted engine.Interval) (p paging) {
-	firing := h.firing(slo)
-	incidents := h.incidents(slo.Allowed)
+func (h history) page(slo SLO, counted engine.Interval, m *pageMemory) (p paging) {
+	firing := h.firing(slo, m)
+	incidents := h.incidents(slo.Allowed, m)
 	latest := 0
 	for _, alert := range firing {
 		if alert.Begin < counted.Begin || alert.Begin >= counted.End {
@@ -169,7 +177,7 @@ func (h history) page(slo SLO, counted engine.Interval) (p paging) {
 			p.undated++
 		}
 	}
-	var paged []engine.Interval // the incidents during which the alert fired
+	paged := incidents[:0] // the incidents during which the alert fired
 	for _, incident := range incidents {
 		for len(firing) > 0 && firing[0].End <= incident.Begin {
 			firing = firing[1:]

@@ -33,7 +33,7 @@ func TestAlertByHand(t *testing.T) {
 		"two that add up":    {h: newHistory(day, 0, 40, 1, 600, 0, 40, 1, day, 0), pages: 1, delay: 11.84, unpaged: 40},
 		"after it has reset": {h: newHistory(day, 0, 600, 1, 7200, 0, 20, 1, day, 0), pages: 2, delay: 51.84 + 10.8},
 	} {
-		got := test.h.page(SLO{Allowed: 0.001, Window: 30 * 24 * 3600}, engine.Interval{End: test.h.end()})
+		got := test.h.page(SLO{Allowed: 0.001, Window: 30 * 24 * 3600}, engine.Interval{End: test.h.end()}, &pageMemory{})
 		if got.pages != test.pages || math.Abs(got.delay-test.delay) > 0.01 || math.Abs(got.unpaged-test.unpaged) > 0.01 {
 			t.Errorf("%s: got %+v, want %v pages, delay %v, unpaged %v", name, got, test.pages, test.delay, test.unpaged)
 		}
@@ -95,7 +95,7 @@ func TestAlertBySeconds(t *testing.T) {
 			h = append(h, stretch{Interval: next, traffic: float64(1 + r.IntN(3)), failing: failing})
 		}
 		h = append(h, stretch{Interval: engine.Interval{Begin: h.end(), End: h.end() + longestLookback}, traffic: 1})
-		got, want := h.page(SLO{Allowed: allowed, Window: 30 * 24 * 3600}, engine.Interval{End: h.end()}), pageBySeconds(h, allowed)
+		got, want := h.page(SLO{Allowed: allowed, Window: 30 * 24 * 3600}, engine.Interval{End: h.end()}, &pageMemory{}), pageBySeconds(h, allowed)
 		// The naive evaluation notices each page up to a second late.
 		if got.pages != want.pages || math.Abs(got.delay-want.delay) > want.pages || math.Abs(got.unpaged-want.unpaged) > 1e-3 {
 			t.Errorf("seed %d: got %+v, want %+v", seed, got, want)
@@ -116,7 +116,7 @@ func TestPagesForBudgetShare(t *testing.T) {
 		{Interval: engine.Interval{Begin: day, End: 2 * day}, traffic: 1, failing: 1},
 	}
 	for _, window := range []float64{day, 7 * day, 30 * day, 90 * day} {
-		got := h.page(SLO{Allowed: allowed, Window: window}, engine.Interval{End: h.end()})
+		got := h.page(SLO{Allowed: allowed, Window: window}, engine.Interval{End: h.end()}, &pageMemory{})
 		if want := allowed * max(0.02*window, 3600); got.pages != 1 || math.Abs(got.delay/want-1) > 1e-5 {
 			t.Errorf("window of %g days: got %+v, want one page after %g s", window/day, got, want)
 		}
