@@ -50,7 +50,7 @@ func (d *blockDiagram) termOf(node int) string {
 
 // addTerm states a condition in the blocks from the index first on.
 func (d *blockDiagram) addTerm(first int, term string) {
-	isShare := func(term string) bool { return strings.HasSuffix(term, ofRequests) }
+	isShare := func(term string) bool { return strings.HasPrefix(term, "for ") && strings.HasSuffix(term, ofRequests) }
 	for i := first; i < len(d.out.Nodes) && term != ""; i++ {
 		switch inner := slices.IndexFunc(d.terms[i], isShare); {
 		case d.out.Nodes[i].Kind == Junction:

@@ -1,6 +1,7 @@
 package graph
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -21,10 +22,7 @@ func byTerms(a, b need) int { return len(a.terms) - len(b.terms) }
 // A needSearch looks through the open blocks that are not in series yet.
 type needSearch struct {
 	*blockDiagram
-	// takesOneBranch is set if a failed request tries no other branch. In another one, it might avoid a dependency
-	// with `hits`.
-	takesOneBranch bool
-	known          map[int][]need // the results of below
+	known map[int][]need // the results of below
 }
 
 // sharedNeeds returns what every branch of a gate needs.
@@ -33,7 +31,7 @@ func (d *blockDiagram) sharedNeeds(gate int) []need {
 	if len(n.Children) < 2 {
 		return nil
 	}
-	s := needSearch{blockDiagram: d, takesOneBranch: n.Kind == model.Standby || n.Kind == model.Mix, known: map[int][]need{}}
+	s := needSearch{blockDiagram: d, known: map[int][]need{}}
 	return s.common(n.Children)
 }
 
@@ -66,7 +64,7 @@ func (s needSearch) common(branches []int) (shared []need) {
 	return shared
 }
 
-// below returns the needs of a model node, each once and with the fewest conditions.
+// below returns the needs of a model node, each once.
 func (s needSearch) below(node int) []need {
 	if list, found := s.known[node]; found || s.inSeries[node] || s.isClosed(node) {
 		return list
@@ -80,26 +78,34 @@ func (s needSearch) below(node int) []need {
 				all = append(all, s.from(child)...)
 			}
 		}
-	case n.Kind == model.Called || n.Kind == model.Tolerant || s.hasHits(n) && s.takesOneBranch:
+	case n.Kind == model.Called || n.Kind == model.Tolerant || s.hasHits(n): // `hits` selects the same requests in all branches
 		all = s.from(n.Children[0])
 		if term := s.termOf(node); term != "" {
 			for i := range all {
 				all[i].terms = append(slices.Clip(all[i].terms), term)
 			}
 		}
-	case n.Kind == model.Standby || n.Kind == model.Mix:
+	case n.Kind == model.Standby || n.Kind == model.Mix || n.Kind == model.Else || n.Kind == model.AtLeast && n.K > 0:
 		all = s.common(n.Children)
-	case n.Kind == model.Else || n.Kind == model.AtLeast && n.K > 0:
-		inner := s
-		if s.takesOneBranch {
-			inner = needSearch{blockDiagram: s.blockDiagram, known: map[int][]need{}}
-		}
-		all = inner.common(n.Children)
 	}
 	for _, same := range lists.Group(all, func(n need) int { return n.node }) {
-		s.known[node] = append(s.known[node], slices.MinFunc(same, byTerms))
+		s.known[node] = append(s.known[node], byAllPaths(same))
 	}
 	return s.known[node]
+}
+
+// byAllPaths joins the needs for one node that a branch reaches by several paths.
+func byAllPaths(paths []need) need {
+	text := func(n need) string { return strings.Join(n.terms, ", ") }
+	paths = lists.UniqueBy(paths, text)
+	if plainest := slices.MinFunc(paths, byTerms); len(paths) == 1 || len(plainest.terms) == 0 {
+		return plainest
+	}
+	joint := need{node: paths[0].node}
+	for i, path := range paths {
+		joint.terms = append(joint.terms, fmt.Sprintf("path %d: %s", i+1, text(path)))
+	}
+	return joint
 }
 
 // from is like below, and starts with the node itself.

@@ -8,6 +8,7 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/graph"
+	"nines/model/modeltest"
 )
 
 func (p plotted) box(g *graph.Graph, id string) graph.Node {
@@ -121,21 +122,28 @@ func TestAvailabilityOfGroups(t *testing.T) {
 // A dependency of all branches has one block, which no path avoids, on whatever terms they need it.
 func TestSharedDependencyIsInSeries(t *testing.T) {
 	clauses := map[string]string{
-		"shared":                           "",
-		"shared retry 2":                   "2 retries",
-		"shared tolerates 5m":              "outage tolerated for 5 min",
-		"proxy tolerates 9m":               "outage tolerated for 9 min",
-		"(c and shared) or (d and shared)": "",
+		"shared":                               "",
+		"shared hits 20%":                      "for 20 % of requests",
+		"shared hits 20%, shared tolerates 2h": "for 20 % of requests",
+		"shared retry 2":                       "2 retries",
+		"shared tolerates 5m":                  "outage tolerated for 5 min",
+		"proxy tolerates 9m":                   "outage tolerated for 9 min",
+		"(c and shared) or (d and shared)":     "",
 	}
 	for east, term := range clauses {
-		for _, west := range []string{east, "shared", "c"} {
+		for _, west := range []string{east, "shared", "c"}[:modeltest.Cases(1, 3)] {
+			gate := "system g = east or west"
+			if west == "shared" {
+				gate = "standby g { east, west }"
+			}
 			p := newPlotted(t, fmt.Sprintf(`model "Regions"
 				component a, b, c, d { fails every 90d repair 1h }
 				component shared { fails every 90d repair 1h  errors 0.01%% }
 				service proxy { needs shared }
 				service east { needs a  needs %s }
 				service west { needs b  needs %s }
-				service s { needs east or west }`, east, west), "s")
+				service s { needs g }
+				%s`, east, west, gate), "s")
 			g, _, err := Graph(t.Context(), &analyze.Analyzer{Model: p.model, Options: p.opts.Options}, GraphOptions{View: BlocksView})
 			if err != nil {
 				t.Fatal(err)
@@ -143,7 +151,7 @@ func TestSharedDependencyIsInSeries(t *testing.T) {
 			checkShares(t, g, 0.01)
 			isCovered := hasPathWithout(g, func(n graph.Node) bool { return n.ID == "shared" })
 			box := p.box(g, "shared")
-			if isCovered != (west == "c") || box.Name != "shared" || !strings.Contains(fmt.Sprint(box.Lines), term) {
+			if isCovered != (west == "c") || !isCovered && box.Name != "shared" || !strings.Contains(fmt.Sprint(box.Lines), term) {
 				t.Errorf("%s beside %s: covered is %t for %s %q", east, west, isCovered, box.Name, box.Lines)
 			}
 		}
