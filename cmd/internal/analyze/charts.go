@@ -32,7 +32,8 @@ func (a *Analyzer) DiagramStory(
 		if summary.IsSLO(a.System, q) {
 			return isContested || !answer.IsWindowed(q)
 		}
-		return q.IsAboutLoss() || story.ServiceOf(q) != likelyLead
+		needsNoSimulation := q.IsAboutLoss() || q.Survives != nil && q.Within == 0
+		return needsNoSimulation || story.ServiceOf(q) != likelyLead
 	}
 	all := answer.Requirements(a.System, a.Targets)
 	verdicts, err := a.decideQuickly(ctx, answer.StoryVerdicts, lists.Filter(all, isNeeded))

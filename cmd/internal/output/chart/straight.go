@@ -4,7 +4,7 @@ import "math"
 
 // MatchScales chooses scales on which a straight line stays straight. The y axis follows the x axis if it can show all
 // values. The exception is values that span orders of magnitude, which get the scales that bend the lines least. A
-// logarithmic x axis becomes linear if only that makes the lines straight, unless most points would then coincide.
+// logarithmic x axis becomes linear if only that makes the lines straight, unless points or lines would then coincide.
 func (g *Curves) MatchScales() {
 	const (
 		manyDecades = 1.3  // a factor of 20
@@ -23,9 +23,10 @@ func (g *Curves) MatchScales() {
 	logarithmic.X.Log = true
 	x, y := logarithmic.dataSpans()
 	isWide := y.high-y.low > manyDecades
+	fitsLinear := x.high-x.low <= maxLinear && (!isWide || len(g.Lines) == 1)
 	switch bend := logarithmic.bend(); {
 	case g.X.Log && linear.bend() < slightly && (g.Y.Of == Share || math.IsNaN(bend)),
-		g.X.Log && linear.bend() < slightly && bend >= slightly && !isWide && x.high-x.low <= maxLinear:
+		g.X.Log && linear.bend() < slightly && bend >= slightly && fitsLinear:
 		*g = linear
 	case g.Y.Of == Share: // It has no logarithmic form.
 	case g.X.Log && !math.IsNaN(bend), isWide && x.high-x.low > manyDecades && bend < slightly:

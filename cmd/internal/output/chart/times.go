@@ -31,12 +31,12 @@ var timeUnits = []timeUnit{
 	{name: "ns", plural: "nanoseconds", seconds: 1e-9},
 }
 
-// maxHours is the longest downtime that is written in hours, in seconds.
-const maxHours = 1000 * 3600
+// MaxHours is the longest downtime that is written in hours, in seconds.
+const MaxHours = 1000 * 3600
 
 // timeUnits returns the units in which the axis may write a time, from the longest to the shortest.
 func (a *Axis) timeUnits(seconds float64) []timeUnit {
-	if a.Hours && seconds < maxHours {
+	if a.Hours && seconds < MaxHours {
 		return lists.Filter(timeUnits, func(u timeUnit) bool { return u.seconds <= 3600 })
 	}
 	return timeUnits
@@ -121,7 +121,7 @@ func formatDuration(seconds float64) string {
 		if x < 0.995 || u.name == "mo" { // from 0.995 up, x is close enough to count as one whole unit
 			continue
 		}
-		if u.name == "d" && seconds < maxHours {
+		if u.name == "d" && seconds < MaxHours {
 			continue
 		}
 		if x >= 9.95 { // it rounds to 10 or more, so two digits need no decimal

@@ -89,7 +89,7 @@ func (d *drawing) edgeKeys(t *chart.Theme) []chart.Key {
 		relation := graph.Relation(i)
 		needsKey := style.legend != ""
 		if relation == graph.Needs && slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Weighted }) {
-			style.legend += " (for % of requests)"
+			style.legend += " (with its share of requests)"
 		}
 		if needsKey && slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Relation == relation && !e.ToCache }) {
 			keys = append(keys, chart.Key{Name: style.legend, Color: t.Muted, Dashes: style.dashes})

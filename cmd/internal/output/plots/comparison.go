@@ -18,6 +18,7 @@ type comparedBar struct {
 	chart.Stack        // without segments
 	service     string // its label
 	causes      []model.Cost
+	ownNames    *summary.Names             // set if a name may mean something else in the other bars
 	write       func(summary.Cause) string // the amount of some of the causes
 }
 
@@ -49,6 +50,9 @@ func Comparison(list []Design, selected []string) *chart.Stacks {
 			if i == 0 {
 				design := slices.IndexFunc(list, func(d Design) bool { return d.Name == o.design })
 				bar.Heading = append(bar.Heading, changedVerdicts(list[0].Story, list[design].Story, o)...)
+				if len(selected) == 0 && !shareMainService(list) {
+					bar.ownNames = namesIn(list[design])
+				}
 			}
 			bars = append(bars, bar)
 		}
@@ -164,6 +168,7 @@ func (s section) bar(o outcome) comparedBar {
 	case !o.slo.exists():
 	case budget.Value <= farthest*slices.MaxFunc(s.outcomes, byDowntime).downtime.Value:
 		bar.Limit = chart.Mark{Name: o.slo.allowance(), At: budget.Value}
+	case o.design != s.outcomes[0].design && o.slo == s.outcomes[0].slo:
 	case !o.isAboutSLO || o.slo.isPercentage(): // Otherwise the verdict gives the time.
 		bar.Heading = append(bar.Heading, chart.Phrase{Text: "SLO allows " + timeText(budget)})
 	}
@@ -182,13 +187,19 @@ func changedVerdicts(first, design summary.Story, o outcome) (phrases []chart.Ph
 		isShown := o.isAboutSLO && o.slo == objectiveOf(design.System, v.Requirement, o.target.Name, onAverage)
 		return !isShown && cmp.Or(before[text(v)], model.Pass) != v.Status
 	})
-	for _, same := range lists.Group(changed, func(v model.Verdict) model.Status { return v.Status }) {
+	verb := func(v model.Verdict) string {
+		if before[text(v)] == "" {
+			return summary.StatusVerb(v.Status)
+		}
+		return "now " + summary.StatusVerb(v.Status)
+	}
+	for _, same := range lists.Group(changed, verb) {
 		var texts []string
 		for _, v := range same {
 			texts = append(texts, inQuotes(text(v)))
 		}
 		phrases = append(phrases, chart.Phrase{
-			Text:   "now " + summary.StatusVerb(same[0].Status) + " " + lists.And(lists.Few(texts, maxNames)),
+			Text:   verb(same[0]) + " " + lists.And(lists.Few(texts, maxNames)),
 			Missed: same[0].Status == model.Fail,
 		})
 	}
@@ -230,14 +241,11 @@ func FailureComparison(list []Design) *chart.Stacks {
 // stacked splits the bars by their largest causes. A shorter version leaves out whole services, and then the longest
 // bars after the first.
 func stacked(k chart.Caption, bars []comparedBar, names *summary.Names) *chart.Stacks {
-	const maxCauses = 6
 	g := &chart.Stacks{Caption: k}
-	var explanations []*model.Explanation
 	for _, bar := range bars {
 		g.Bars = append(g.Bars, bar.Stack)
-		explanations = append(explanations, &model.Explanation{Result: model.Result{Budget: bar.causes}, Down: bar.Total})
 	}
-	for _, row := range names.CompareCauses(explanations, maxCauses) {
+	for _, row := range causeRows(bars, names) {
 		series := chart.Series{Name: row.Label, IsRest: row.Rest > 0}
 		if series.IsRest {
 			series.Name = "other causes"
@@ -254,7 +262,9 @@ func stacked(k chart.Caption, bars []comparedBar, names *summary.Names) *chart.S
 			segments = append(segments, segment)
 			g.Bars[i].Segments = append(g.Bars[i].Segments, segment)
 		}
-		series.Note = changeNote(segments)
+		if bars[0].ownNames == nil {
+			series.Note = changeNote(segments)
+		}
 		g.Series = append(g.Series, series)
 	}
 	serviceOf := func(bar comparedBar) string { return bar.service }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/verdict"
@@ -96,13 +95,21 @@ func Downtime(d Design, r *model.Result) *chart.Distribution {
 		g.Limit = budgets[0].downtime
 	}
 	fillDistribution(g, d, &w.Downtime)
+	isProrated := g.Limit > 0 && budgets[0].slo.Window > w.Length+day // one bad month does not miss a yearly limit
 	if g.Limit > 0 && slices.ContainsFunc(g.Bins, func(b chart.Bin) bool { return b.From >= g.Limit }) {
-		g.BinNote += " (red: misses the SLO)"
+		if isProrated {
+			g.BinNote += " (red: over budget)"
+		} else {
+			g.BinNote += " (red: misses the SLO)"
+		}
 	}
 	if none := shareOfZeros(w.Downtime.Curve); none >= 0.01 {
 		g.Caption = g.WithNote(fmt.Sprintf("About %s have no downtime.", roughPercent(none)))
 	}
 	switch {
+	case isProrated:
+		g.Finding = fmt.Sprintf("%s uses its error budget faster than its %s allows in %s %s.",
+			service, budgets[0].slo.name(), howManyOf(budgets[0].missed), periods)
 	case len(budgets) > 0 && budgets[0].isOwn:
 		g.Finding = fmt.Sprintf("%s misses its %s in %s %s.",
 			service, budgets[0].slo.name(), howManyOf(budgets[0].missed), periods)
@@ -136,7 +143,7 @@ type windowBudget struct {
 
 func (b windowBudget) label() string {
 	if !b.slo.isPercentage() {
-		return "SLO " + limitText(b.downtime)
+		return "error budget (" + limitText(b.downtime) + ")"
 	}
 	if b.isOwn {
 		return fmt.Sprintf("SLO %s (%s)", b.slo.level(), limitText(b.downtime))
@@ -158,8 +165,9 @@ func windowBudgets(w *model.Windows, sys *model.System, service string) []window
 		budgets = append(budgets, windowBudget{slo: slo, isOwn: true, downtime: downtime, missed: missed})
 	}
 	for _, l := range w.Limits {
+		allowed := l.Downtime / openTime
 		b := windowBudget{
-			slo:      objective{Allowed: l.Downtime / openTime, Year: sys.Targets[i].Year(), Window: w.Length},
+			slo:      objective{Allowed: allowed, Year: sys.Targets[i].Year(), Window: statedWindow(l.Requirement, allowed)},
 			isOwn:    l.Requirement != nil,
 			downtime: l.Downtime,
 			missed:   l.Missed,
@@ -299,7 +307,7 @@ func quantileText(e model.Estimate) string {
 // downtimeQuantileText is like quantileText, in the unit that a downtime has in every other picture.
 func downtimeQuantileText(e model.Estimate) string {
 	if isNarrow(e) {
-		return strings.Replace(timeText(roughTime(e.Value)), quantity.ApproxSign, "about", 1)
+		return inWords(timeText(roughTime(e.Value)))
 	}
 	return quantileText(e)
 }

@@ -19,7 +19,7 @@ import (
 type objective struct {
 	Allowed float64 // the share of requests that may fail
 	Year    float64 // the seconds of a year in which downtime counts
-	Window  float64 // the seconds for which the model states a downtime; 0 for a year
+	Window  float64 // the seconds for which the model states a downtime; 0 if it states an availability
 }
 
 // onAverage is the window of an SLO on the long-run average.
@@ -33,13 +33,16 @@ func objectiveOf(sys *model.System, q *model.Requirement, service string, window
 		own = q.Window
 	}
 	if allowed, isSLO := q.ErrorBudget(t); isSLO && t.Name == service && own == window {
-		return objective{Allowed: allowed, Year: t.Year(), Window: q.Window}
+		return objective{Allowed: allowed, Year: t.Year(), Window: statedWindow(q, allowed)}
 	}
 	return objective{}
 }
 
 // strictestSLO returns the strictest SLO of a service for windows of the given length.
 func strictestSLO(sys *model.System, service string, window float64) (strictest objective) {
+	if sys == nil { // A plan can be drawn without its model.
+		return objective{}
+	}
 	for _, q := range sys.Requirements {
 		if slo := objectiveOf(sys, &q, service, window); slo.exists() && (!strictest.exists() || slo.Allowed < strictest.Allowed) {
 			strictest = slo
@@ -120,12 +123,18 @@ const farLimit = 4
 
 func (s objective) exists() bool { return s.Allowed > 0 }
 
-// isPercentage reports whether the SLO is a round availability. Nobody would recognize a limit of 170 service hours
-// as 93.48 %. The measure does not tell, because an availability in a window is compiled to a downtime.
-func (s objective) isPercentage() bool {
+func (s objective) isPercentage() bool { return s.Window == 0 }
+
+// statedWindow returns the Window of the objective of q, which may be nil. An availability that a share of the windows
+// must reach is compiled to a downtime, and can only be recognized by being a round number.
+func statedWindow(q *model.Requirement, allowed float64) float64 {
 	const digits, rounding = 4, 1e-4
-	scaled := s.Allowed * math.Pow(10, digits-math.Ceil(math.Log10(s.Allowed)))
-	return math.Abs(scaled-math.Round(scaled)) < rounding
+	scaled := allowed * math.Pow(10, digits-math.Ceil(math.Log10(allowed)))
+	isRound := math.Abs(scaled-math.Round(scaled)) < rounding
+	if q == nil || q.Measure != model.Downtime || q.Confidence.P > 0 && isRound {
+		return 0
+	}
+	return q.Window
 }
 
 // level returns what the SLO requires, such as "99.9 %" or "5 h per year".
@@ -133,8 +142,8 @@ func (s objective) level() string {
 	if s.isPercentage() {
 		return quantity.ShortShare(model.ProbOf(s.Allowed).Not())
 	}
-	window := cmp.Or(s.Window, model.Year)
-	return limitText(s.budget().Value*window/model.Year) + " per " + cmp.Or(verdict.WindowName(window), quantity.Window(window))
+	period := cmp.Or(verdict.WindowName(s.Window), quantity.Window(s.Window))
+	return limitText(s.budget().Value*s.Window/model.Year) + " per " + period
 }
 
 // name returns a phrase such as "99.9 % SLO" or "SLO of 5 h per year".
@@ -160,7 +169,7 @@ func (s objective) side(isMet bool) string {
 
 // allowance returns a phrase such as "99.9 % SLO allows 8.77 h", for a chart of yearly downtimes.
 func (s objective) allowance() string {
-	if !s.isPercentage() && cmp.Or(s.Window, model.Year) == model.Year {
+	if s.Window == model.Year {
 		return "SLO allows " + limitText(s.budget().Value)
 	}
 	return s.name() + " allows " + timeText(s.budget())

@@ -26,7 +26,7 @@ func Nines(d Design) *chart.Table {
 	g := chart.Table{
 		Caption: chart.Caption{
 			Head:    chartTitle(d.System.Title, "availability"),
-			Finding: ninesFinding(rows, d.Story.Subjects),
+			Finding: ninesFinding(rows, d.Story),
 			Below:   "Steady-state (long-run average) availability.",
 			Source:  longRunSource(d),
 		},
@@ -147,10 +147,16 @@ func axisLimit(rows []serviceRow) float64 {
 
 // ninesFinding is about the lead or, among alternatives without requirements, about the first row. It leaves a miss to
 // the alert.
-func ninesFinding(rows []serviceRow, s summary.Subjects) string {
+func ninesFinding(rows []serviceRow, s summary.Story) string {
 	lead := rows[max(0, slices.IndexFunc(rows, func(r serviceRow) bool { return r.target.Name == s.Lead }))]
 	if s.Compares && lead.status == "" && len(rows) > 1 && rows[1].isMain {
 		return rows[0].label + " " + rows[0].available() + ", the lowest of the main services."
+	}
+	if missed := s.Missed(); missed != nil {
+		q := missed[0].Requirement
+		if owner := s.ServiceOf(q); owner != lead.target.Name && s.System.Below(lead.target.Node)[s.System.Targets[q.Target].Node] {
+			return lead.label + " depends on " + summary.NamesIn(s.System).Phrase(owner) + "."
+		}
 	}
 	text := lead.label + " " + lead.available()
 	switch {

@@ -3,6 +3,7 @@ package plots
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/quantity"
@@ -45,9 +46,11 @@ func Plan(d Design, p *model.Plan, words PlanWords) *chart.Table {
 	limit := 0.0
 	if p.Allowed < 1 { // Otherwise the goal is only a share of good windows.
 		limit = p.Allowed
-		g.Limit = "the goal allows " + limitText(limit*year)
-		if goal := (objective{Allowed: limit}); goal.isPercentage() {
-			g.Limit = goal.level() + " allows " + threeDigits(limit)
+		goal := objective{Allowed: limit}.level()
+		g.Limit = goal + " allows " + threeDigits(limit)
+		if slo := averageSLO(d.System, p.Target.Name); !slo.isPercentage() && quantity.Same(slo.Allowed, limit) {
+			g.Head = strings.Replace(g.Head, goal, "the "+slo.name(), 1)
+			g.Limit = slo.allowance()
 		}
 	}
 	total := func(name string, down float64) chart.Row {

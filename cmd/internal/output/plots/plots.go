@@ -59,6 +59,7 @@ type outcome struct {
 	status     model.Status // the worst verdict on the requirements of the service; "" if it has none
 	goal       string       // see summary.Story.Goal
 	tally      string       // see tallyOf
+	missesAny  bool         // the design misses a requirement of any service
 	isAboutSLO bool         // status is the verdict on slo
 	change     *model.Value // see Design.Changes
 	causes     []model.Cost // nil if they are unknown
@@ -79,15 +80,16 @@ func (d Design) outcomes() []outcome {
 		name := r.Target.Name
 		own := d.Story.About(name)
 		list = append(list, outcome{
-			system:   d.System,
-			design:   d.Name,
-			target:   r.Target,
-			down:     down,
-			downtime: downtime,
-			slo:      averageSLO(d.System, name),
-			status:   own.Status(),
-			goal:     own.Goal(),
-			tally:    tallyOf(d.Story),
+			system:    d.System,
+			design:    d.Name,
+			target:    r.Target,
+			down:      down,
+			downtime:  downtime,
+			slo:       averageSLO(d.System, name),
+			status:    own.Status(),
+			goal:      own.Goal(),
+			tally:     tallyOf(d.Story),
+			missesAny: d.Story.Status() == model.Fail,
 			isAboutSLO: slices.ContainsFunc(own.Verdicts, func(v model.Verdict) bool {
 				return v.Status == own.Status() && objectiveOf(d.System, v.Requirement, name, onAverage).exists()
 			}),
@@ -125,6 +127,9 @@ func (o outcome) available() string {
 
 // verdict returns a text such as "misses 99.9 %" or "missed", and "" if the service has no requirement.
 func (o outcome) verdict() string {
+	if o.isAboutSLO && !o.slo.isPercentage() { // "misses 5 h per year" would read as the excess
+		return summary.StatusVerb(o.status) + " ≤ " + o.slo.level()
+	}
 	if o.isAboutSLO {
 		return summary.StatusVerb(o.status) + " " + o.slo.level()
 	}

@@ -188,10 +188,11 @@ func (s section) finding(namesService bool) string {
 		rank += " for " + s.label
 	}
 	text := fmt.Sprintf("%s %s, with %s less downtime per year than %s", inQuotes(winner.design), rank, amount, inQuotes(rival.design))
-	switch winner.status {
-	case "":
+	switch {
+	case winner.missesAny && winner.tally != "":
+	case winner.status == "":
 		return text + "."
-	case model.Pass:
+	case winner.status == model.Pass:
 		return text + ", and meets the " + winner.goal + "."
 	}
 	if winner.tally != "" {

@@ -90,7 +90,7 @@ func (s *Sweep) Chart() *chart.Curves {
 	}
 	if s.Measure != model.Nines { // They are a logarithm already.
 		g.MatchScales()
-		s.Params[0].Axis = g.X
+		s = s.withAxis(g.X)
 	}
 
 	topic := measureWords[s.Measure].name + " by " + s.Params[0].Name
@@ -119,6 +119,14 @@ func (s *Sweep) Chart() *chart.Curves {
 	g.Caption = g.WithNote(hoursNote(s.Design, drawn...))
 	g.Source = sourceNote(methodOf(values, g.Lines), s.Design)
 	return g
+}
+
+// withAxis returns a copy of s with another axis for the first param.
+func (s *Sweep) withAxis(x chart.Axis) *Sweep {
+	changed := *s
+	changed.Params = slices.Clone(s.Params)
+	changed.Params[0].Axis = x
+	return &changed
 }
 
 // series returns the lines that have a value.

@@ -4,9 +4,12 @@ import (
 	"math"
 	"strings"
 
+	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
+
+const day = 86400 // seconds
 
 // A timeUnit is the unit in which a chart writes times that the reader compares.
 type timeUnit struct {
@@ -17,7 +20,7 @@ type timeUnit struct {
 // unitFor returns the unit for times up to longest. Error budgets are known in hours, so it prefers them to days.
 func unitFor(longest float64) timeUnit {
 	const hour = 3600
-	if longest < 1000*hour {
+	if longest < chart.MaxHours {
 		longest = min(longest, hour)
 	}
 	name, seconds := quantity.TimeUnit(longest)
@@ -42,7 +45,6 @@ func (u timeUnit) write(v model.Value) string {
 
 // timeText writes a time as tables do, but with hours in place of a few days.
 func timeText(v model.Value) string {
-	const day = 86400
 	if v.Value >= day {
 		return unitFor(v.Value).write(v)
 	}
@@ -75,8 +77,11 @@ func roughTime(seconds float64) model.Value {
 
 // aboutTime writes a time with two significant digits, as in "about 24 min".
 func aboutTime(seconds float64) string {
-	return strings.Replace(quantity.RoughDuration(seconds), quantity.ApproxSign, "about", 1)
+	return inWords(quantity.RoughDuration(seconds))
 }
+
+// inWords spells out the sign of approximation.
+func inWords(text string) string { return strings.Replace(text, quantity.ApproxSign, "about", 1) }
 
 // valueText writes a value for a sentence. A downtime has the same unit as in every other picture.
 func valueText(v model.Value) string {

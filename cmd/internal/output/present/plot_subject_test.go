@@ -1,6 +1,7 @@
 package present
 
 import (
+	"math"
 	"strings"
 	"testing"
 
@@ -48,10 +49,25 @@ func TestSubjectOfPictures(t *testing.T) {
 }
 
 func TestComparisonOfUnrelatedModels(t *testing.T) {
-	text := shopOnDatabase + "require db.rpo <= 1d"
-	other := strings.NewReplacer("shop", "wiki", "5m", "1m").Replace(text)
-	if g := newPlotted(t, text).comparedWith(newPlotted(t, other)); !strings.HasPrefix(g.Head, "shop and wiki: ") {
+	text := shopOnDatabase + `require db.rpo <= 1d
+		component a, b, c, d, e, f { availability 99.9% repair 1h }
+		component idp "Login" { availability 99% repair 1h }
+		service site { needs shop, idp, a, b, c, d, e, f }`
+	other := strings.NewReplacer("site", "wiki", "5m", "1m", "Login", "Directory").Replace(text)
+	g := newPlotted(t, text).comparedWith(newPlotted(t, other))
+	if !strings.HasPrefix(g.Head, "site and wiki: ") {
 		t.Errorf("the title is %q", g.Head)
+	}
+	for i, foreign := range []string{"Directory", "Login"} {
+		sum := 0.0
+		for k, segment := range g.Bars[i].Segments {
+			if g.Series[k].Name != foreign {
+				sum += segment.Amount
+			}
+		}
+		if math.Abs(sum/g.Bars[i].Total-1) > 1e-6 {
+			t.Errorf("the own causes of bar %d add up to %g, want %g", i, sum, g.Bars[i].Total)
+		}
 	}
 }
 
@@ -61,6 +77,8 @@ func TestLimitsInComparison(t *testing.T) {
 		"downtime <= 30h/y":     "SLO allows 30 h",
 		"downtime <= 2h/mo":     "SLO of 2 h per month allows 24.0 h",
 		"availability >= 99.5%": "99.5 % SLO allows 13.0 h",
+		"downtime <= 30m/w":     "SLO of 30 min per week allows 26.1 h",
+		"nines >= 2.5":          "99.684 % SLO allows 8.24 h",
 		"downtime <= 80h/y":     "",
 	} {
 		p := newPlotted(t, "service s { availability 99% repair 1h  hours mon-fri 08:00-18:00 }\nrequire s."+limit)

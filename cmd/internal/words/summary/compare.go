@@ -105,7 +105,25 @@ func (n *Names) rowsOfSeveral(designs []*model.Explanation, limit int) (ranked, 
 		}
 	}
 	slices.SortStableFunc(ranked, func(a, b joinedCause) int { return cmp.Compare(b.weight(), a.weight()) })
+	if i := mostChanged(ranked); i >= limit && limit > 1 { // It explains the difference, so it must not hide in the rest.
+		row := ranked[i]
+		ranked = slices.Insert(slices.Delete(ranked, i, i+1), limit-1, row)
+	}
 	return ranked, unranked
+}
+
+// mostChanged returns the index of the row in which the designs differ most, or -1 if none differs clearly.
+func mostChanged(rows []joinedCause) int {
+	const clearly = 0.25 // of its size; less may be the noise of a simulation
+	found := -1
+	largest := float32(minShare)
+	for i, c := range rows {
+		if change := c.size() - slices.Min(c.sizes); float32(change) > largest && change >= clearly*c.size() {
+			found = i
+			largest = float32(change)
+		}
+	}
+	return found
 }
 
 // joinCauses returns a row for each declaration and kind of failure. It adds up the copies of a declaration, because
