@@ -161,15 +161,15 @@ func (a *Analyzer) planAll(ctx context.Context, goals []goal, opts improve.Optio
 			solved++
 		}
 	}
+	lanes = slices.DeleteFunc(lanes, func(lane []int) bool { return lane == nil })
 	tried := sumOfSearches(len(goals), opts.Tried)
 	opts.Rater.Each(ctx, len(lanes), func(_ context.Context, k int) { // That context would delay the entries of a cache.
-		limits := a.WithNewCache()
+		text := a.Editable(ctx) // One text cannot propose edits to several goroutines.
+		text.Takeover = failover
+		own := opts
+		own.Rater = opts.Rater.WithText(text)
+		own.Rater.Engines.Limits = a.WithNewCache()
 		for _, i := range lanes[k] {
-			text := a.Editable(ctx) // One text cannot propose edits to several goroutines.
-			text.Takeover = failover
-			own := opts
-			own.Rater = opts.Rater.WithText(text)
-			own.Rater.Engines.Limits = limits
 			own.Tried = func(combinations int, used float64) { tried(i, combinations, used) }
 			plans[i], errs[i] = a.planFor(ctx, goals[i], own)
 		}

@@ -60,25 +60,27 @@ func (s *greedySearch) screen(c *prospect) bool {
 	return true
 }
 
+// seemsNeeded reports whether a step has gained so much that a short history is likely to show a miss without it.
+func (s *greedySearch) seemsNeeded(c *prospect) bool {
+	return s.opts.Requirement == nil && s.now.Down.Low+c.gain*s.harm(s.before) > s.opts.Allowed
+}
+
 // clearlyMiss reports whether a short history shows that some steps miss a goal on the average.
 func (s *greedySearch) clearlyMiss(steps []*prospect) bool {
-	if s.opts.Requirement != nil {
-		return false
-	}
 	rating, err := s.opts.Rater.Screen(s.ctx, editsOfSteps(steps), s.target.Name)
 	return err == nil && rating.Down.Low > s.opts.Allowed
 }
 
 // simulateAhead uses idle cores for the next trials of some prospects, the likeliest first. stepsFor returns the steps
-// that the trial of a prospect rates.
-func (s *greedySearch) simulateAhead(line []*prospect, stepsFor func(*prospect) []*prospect) {
+// that the trial of a prospect rates, and screens whether it starts with a short history.
+func (s *greedySearch) simulateAhead(line []*prospect, stepsFor func(*prospect) []*prospect, screens func(*prospect) bool) {
 	if q := s.opts.Requirement; q != nil && (q.IsObjective() || !s.unsolved) { // Those trials may use the solver.
 		return
 	}
 	var changes []answer.Change
 	for _, c := range line {
 		change := s.changeOf(stepsFor(c), answer.Trial)
-		change.Rough = s.screens(c)
+		change.Rough = screens(c)
 		changes = append(changes, change)
 	}
 	s.opts.Rater.SimulateAhead(s.ctx, changes)
