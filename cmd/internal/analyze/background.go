@@ -24,7 +24,7 @@ func inBackground[T any](ctx context.Context, workers int, task func() T) (wait 
 	return wait
 }
 
-// Beside starts a task on another core, and returns a function that waits for its result. The task gets an analyzer of
+// Beside starts a task as inBackground does, and returns a function that waits for it. The task gets an analyzer of
 // its own, which knows the results and the story that a has now. Neither has any effect on the other afterward.
 func Beside[T any](ctx context.Context, a *Analyzer, task func(*Analyzer) (T, error)) (wait func() (T, error)) {
 	own := a.afresh()

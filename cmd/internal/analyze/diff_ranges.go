@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -10,7 +11,6 @@ import (
 
 	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/judge"
-	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -42,7 +42,7 @@ func (c *VersionComparison) addRanges(ctx context.Context, before, after *Versio
 	}
 	main := after.mainResults(changed)
 	isMain := func(name string) bool { return judge.ResultOf(main, name) != nil }
-	var widened, missing []string
+	var rough, missing []string
 	for _, old := range before.samplers(after.worthRanging(changed), false /* patient */) {
 		now := old // It has the same baseline, and so the same incidents.
 		now.Analyzer = after.Analyzer
@@ -51,33 +51,23 @@ func (c *VersionComparison) addRanges(ctx context.Context, before, after *Versio
 				continue
 			}
 			old.allowance = before.own.SideAllowance()
-			now.allowance = before.own.SideAllowance()
+			now.allowance = after.own.SideAllowance()
 		}
-		was, is, err := surveyChange(ctx, old, now, params)
-		if errors.Is(err, errSlow) && (old.allowance.FellShort() || now.allowance.FellShort()) {
-			missing = append(missing, lists.Filter(old.names, isMain)...)
-		}
-		if err != nil {
-			continue
-		}
-		var open []string
+		was, is, surveyErr := surveyChange(ctx, old, now, params)
 		for _, name := range old.names {
-			if !c.addRange(was, is, name, after.Effects[name]) && isMain(name) {
-				open = append(open, name)
+			isRough := false
+			err := surveyErr
+			if is != nil {
+				isRough, err = c.addRange(was, is, name, after.Effects[name])
 			}
-		}
-		if !old.allowance.FellShort() && !now.allowance.FellShort() {
-			continue
-		}
-		for _, name := range open {
-			if c.addWideRange(was, is, name) {
-				widened = append(widened, name)
-			} else {
+			if isRough {
+				rough = append(rough, name)
+			} else if err != nil && errors.Is(cmp.Or(surveyErr, err), errUnaffordable) && isMain(name) {
 				missing = append(missing, name)
 			}
 		}
 	}
-	c.noteRanges(widened, "has a wider range than usual, because more samples of the params would take too long")
+	c.noteRanges(rough, "is a rough estimate with a wider range, because more samples of the params would take too long")
 	c.noteRanges(missing, "is not shown, because sampling the params would take too long")
 }
 
@@ -88,45 +78,36 @@ func (c *VersionComparison) noteRanges(names []string, predicate string) {
 	}
 }
 
-// addWideRange is like addRange, but records the smallest and the largest change in a few samples.
-func (c *VersionComparison) addWideRange(was, is *survey, name string) bool {
-	old, now := sampledDowntimes(was.evaluateFew, is.evaluateFew, name)
-	if now == nil {
-		return false
-	}
-	if is.mayBeAtRisk(name) {
-		setDowntimeRange(judge.ResultOf(c.Before.Results, name), uncertainty.RangeOf(old))
-		setDowntimeRange(judge.ResultOf(c.After.Results, name), uncertainty.RangeOf(now))
-	}
-	changes := floats.SubTo(now, now, old)
-	c.Ranges = append(c.Ranges, ChangeRange{Target: name, Range: &model.Range{Low: slices.Min(changes), High: slices.Max(changes)}})
-	return true
-}
-
-// mayBeAtRisk reports whether the named target has a requirement, which the ranges of the params could put at risk.
-func (a *Analyzer) mayBeAtRisk(name string) bool {
-	return hasRequirement(a.System, slices.IndexFunc(a.System.Targets, func(t model.Target) bool { return t.Name == name }))
-}
-
-// addRange is addRanges for one target, on which the change has the effect e. It reports whether the range is known.
-func (c *VersionComparison) addRange(was, is *survey, name string, e *Effect) bool {
-	r := changeRange(was, is, name)
+// addRange is addRanges for one target, on which the change has the effect e. A rough range comes from fewer samples.
+func (c *VersionComparison) addRange(was, is *survey, name string, e *Effect) (isRough bool, err error) {
+	var old, now []float64
+	r := uncertainty.Change(was.interpolate(name), is.interpolate(name))
 	if r == nil {
-		return false
+		if old, now, err = sampledDowntimes(was, is, name); now == nil {
+			return false, err
+		}
+		r = uncertainty.RangeOf(floats.SubTo(make([]float64, len(now)), now, old))
+		isRough = len(now) < uncertainty.Points
 	}
-	if is.mayBeAtRisk(name) {
-		was.setDowntimeRange(judge.ResultOf(c.Before.Results, name))
-		is.setDowntimeRange(judge.ResultOf(c.After.Results, name))
+	isNamed := func(t model.Target) bool { return t.Name == name }
+	mayBeAtRisk := hasRequirement(is.System, slices.IndexFunc(is.System.Targets, isNamed))
+	before, after := judge.ResultOf(c.Before.Results, name), judge.ResultOf(c.After.Results, name)
+	if mayBeAtRisk && isRough {
+		setDowntimeRange(before, uncertainty.RangeOf(old))
+		setDowntimeRange(after, uncertainty.RangeOf(now))
+	} else if mayBeAtRisk {
+		was.setDowntimeRange(before)
+		is.setDowntimeRange(after)
 	}
 	if noise := e.Change(model.Downtime); noise != nil {
 		r = &model.Range{Low: min(r.Low, noise.Low), High: max(r.High, noise.High)}
 	}
 	c.Ranges = append(c.Ranges, ChangeRange{Target: name, Range: r})
-	return true
+	return isRough, nil
 }
 
 // surveyChange surveys both versions. If a change cannot be interpolated, it lengthens their histories while it can
-// afford to.
+// afford to. After that, it returns the last surveys together with errUnaffordable.
 func surveyChange(ctx context.Context, old, now sampler, params []string) (was, is *survey, err error) {
 	if was, err = old.survey(ctx, params); err != nil {
 		return nil, nil, err
@@ -141,8 +122,8 @@ func surveyChange(ctx context.Context, old, now sampler, params []string) (was, 
 	}
 	now.baseline = old.baseline
 	longerWas, longerIs, err := surveyChange(ctx, old, now, params)
-	if errors.Is(err, errSlow) {
-		return was, is, nil
+	if longerIs == nil && errors.Is(err, errUnaffordable) {
+		return was, is, err
 	}
 	return longerWas, longerIs, err
 }
@@ -182,31 +163,34 @@ func isSimulatedChangeBelow(share float64, old *model.Result, e *Effect) bool {
 	return judge.IsSimulated(old) && e != nil && math.Abs(e.Difference.Value) < share*down.Value
 }
 
-// changeRange returns the range of the new downtime of a target minus the old one, or nil if that is unknown.
-func changeRange(was, is *survey, name string) *model.Range {
-	if r := uncertainty.Change(was.interpolate(name), is.interpolate(name)); r != nil {
-		return r
+// sampledDowntimes returns the yearly downtime of a target in as many samples as both versions can afford. The lists are
+// nil unless all these samples are precise.
+func sampledDowntimes(was, is *survey, name string) (old, now []float64, err error) {
+	n := uncertainty.Points
+	if was.allowance != nil {
+		n = uncertainty.FewestPoints
 	}
-	old, now := sampledDowntimes(was.evaluateAll, is.evaluateAll, name)
-	if now == nil {
-		return nil
+	for ; n <= uncertainty.Points; n *= 2 {
+		var moreOld, moreNow []float64
+		if moreOld, err = was.firstDowntimes(n, name); moreOld != nil {
+			moreNow, err = is.firstDowntimes(n, name)
+		}
+		if errors.Is(err, errSlow) && now != nil {
+			break
+		}
+		if moreNow == nil {
+			return nil, nil, err
+		}
+		old, now = moreOld, moreNow
 	}
-	return uncertainty.RangeOf(floats.SubTo(now, now, old))
+	return old, now, nil
 }
 
-// sampledDowntimes returns the yearly downtime of a target in each sample of two versions. now is nil unless all are
-// precise.
-func sampledDowntimes(was, is func() (samples, error), name string) (old, now []float64) {
-	downtimes := func(evaluate func() (samples, error)) (list []float64) {
-		if all, err := evaluate(); err == nil {
-			for _, r := range all.precise(name) {
-				list = append(list, yearlyDowntime(&r))
-			}
-		}
-		return list
+// firstDowntimes returns the yearly downtime of a target in the first n samples, or nil unless all are precise.
+func (v *survey) firstDowntimes(n int, name string) (downtimes []float64, err error) {
+	first, err := v.evaluateFirst(n)
+	for _, r := range first.precise(name) {
+		downtimes = append(downtimes, yearlyDowntime(&r))
 	}
-	if old = downtimes(was); old == nil {
-		return nil, nil
-	}
-	return old, downtimes(is)
+	return downtimes, err
 }

@@ -125,7 +125,7 @@ func TestScenariosSkipTimeToFailure(t *testing.T) {
 	for requirement, want := range map[string]bool{"slo shop 99%": false, "require shop.mttf >= 1d": true} {
 		a := analyzerOf(t, load.Stdin, text+requirement)
 		slow := a.InScenario(t.Context(), "slow")
-		if _, err := a.CompareScenarios(t.Context(), []*Analyzer{slow}, nil); err != nil {
+		if _, err := a.CompareScenarios(t.Context(), []*Analyzer{slow}, nil, false); err != nil {
 			t.Fatal(err)
 		}
 		results := slow.knownResults()
@@ -194,27 +194,29 @@ func TestSolvedPlansOnAnyCores(t *testing.T) {
 }
 
 // TestLikelyChangeWithinAllowance checks that a brief comparison that cannot afford all samples says so, and that its
-// range includes the true one.
+// range is only a little wider than the true one. In the second case, only the old version could afford them.
 func TestLikelyChangeWithinAllowance(t *testing.T) {
 	const text = `param fix = 1h (20m to 3h)
-		component db { fails every %s repair min(9h, max(1h, 100 * (fix - 1h))) }
+		component db { fails every %s repair max(1h, 20 * (fix - 1h)) }
 		component vm { fails every 1000y repair 1s }
-		service shop { runs vm x 30  needs db }`
-	var versions [2]*Version
-	for i, life := range []string{"1000h", "500h"} {
-		var err error
-		a := analyzerOf(t, load.Stdin, fmt.Sprintf(text, life))
-		if versions[i], err = a.EvaluateVersion(t.Context(), VersionOptions{Brief: true}, versions[0]); err != nil {
-			t.Fatal(err)
+		service shop { runs vm x %d  needs db }`
+	for _, oldReplicas := range []int{60, 2} {
+		var versions [2]*Version
+		for i, text := range []string{fmt.Sprintf(text, "1000h", oldReplicas), fmt.Sprintf(text, "500h", 60)} {
+			var err error
+			a := analyzerOf(t, load.Stdin, text)
+			if versions[i], err = a.EvaluateVersion(t.Context(), VersionOptions{Brief: true}, versions[0]); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	counter := countSamples(versions[0].Analyzer)
-	c, err := Compare(t.Context(), versions[0], versions[1], CompareOptions{})
-	if err != nil || len(c.Ranges) != 1 || len(c.Notes) != 1 || c.Notes[0].Code != "N224" || counter.samples > 100 {
-		t.Fatalf("got %+v and %v from %d samples", c, err, counter.samples)
-	}
-	change := func(hours float64) float64 { return (hours/(500+hours) - hours/(1000+hours)) * model.Year }
-	if r := c.Ranges[0].Range; math.Abs(r.Low/change(1)-1) > 1e-6 || math.Abs(r.High/change(9)-1) > 1e-6 {
-		t.Errorf("got %v, want %v to %v", r, change(1), change(9))
+		counter := countSamples(versions[1].Analyzer)
+		c, err := Compare(t.Context(), versions[0], versions[1], CompareOptions{})
+		if err != nil || len(c.Ranges) != 1 || len(c.Notes) != 1 || c.Notes[0].Code != "N224" || counter.samples > 300 {
+			t.Fatalf("got %+v and %v from %d samples", c, err, counter.samples)
+		}
+		change := func(hours float64) float64 { return (hours/(500+hours) - hours/(1000+hours)) * model.Year }
+		if r := c.Ranges[0].Range; math.Abs(r.Low/change(1)-1) > 1e-6 || r.High < change(40) || r.High > 1.2*change(40) {
+			t.Errorf("got %v, want %v to %v", r, change(1), change(40))
+		}
 	}
 }

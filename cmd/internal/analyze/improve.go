@@ -275,7 +275,7 @@ func (a *Analyzer) NextPlan(ctx context.Context, name string, quick bool) (*mode
 	return plan, err
 }
 
-// StartPlan starts the search of `nines improve --system target` on another core, for a later call of NextPlan. It
+// StartPlan starts the search of `nines improve --system target` in the background, for a later call of NextPlan. It
 // starts afresh, because remembered solutions would let it go further within its budget, and so end with another plan.
 func (a *Analyzer) StartPlan(ctx context.Context, target string) {
 	if a.Source == nil || a.memory.plans[target] != nil {

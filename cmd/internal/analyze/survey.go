@@ -25,11 +25,10 @@ type survey struct {
 	compileAll  func() (samples, error) // gives only the targets, which have the prices
 
 	evaluateTails func() (samples, error) // for uncertainty.Extremes
-	evaluateFew   func() (samples, error) // for the first fewPoints of uncertainty.Choices
-}
 
-// fewPoints is a number of evenly spread samples of which about three lie beyond each end of a likely range.
-const fewPoints = 64
+	// evaluateFirst returns the samples for the first n of uncertainty.Choices, and evaluates each only once.
+	evaluateFirst func(n int) (samples, error)
+}
 
 // survey evaluates the design for the given params.
 func (s sampler) survey(ctx context.Context, params []string) (*survey, error) {
@@ -78,12 +77,23 @@ func (v *survey) simulate(ctx context.Context) error {
 // newSurvey returns a survey that has the given samples, and finds any others under ctx.
 func (s sampler) newSurvey(ctx context.Context, params []string, known samples) *survey {
 	v := &survey{sampler: s, params: params, design: uncertainty.NewDesign(params), known: known}
-	v.evaluateAll = sync.OnceValues(func() (samples, error) {
-		return s.evaluate(ctx, uncertainty.Choices(params), false /* withCauses */)
-	})
-	v.evaluateFew = sync.OnceValues(func() (samples, error) {
-		return s.evaluate(ctx, uncertainty.Choices(params)[:fewPoints], false /* withCauses */)
-	})
+	var first samples
+	var failure error
+	v.evaluateFirst = func(n int) (samples, error) {
+		if len(first) < n && failure == nil {
+			part := s
+			part.planned = uncertainty.Points
+			var more samples
+			if more, failure = part.evaluate(ctx, uncertainty.Choices(params)[len(first):n], false /* withCauses */); failure == nil {
+				first = append(first, more...)
+			}
+		}
+		if len(first) < n {
+			return nil, failure
+		}
+		return first[:n], nil
+	}
+	v.evaluateAll = func() (samples, error) { return v.evaluateFirst(uncertainty.Points) }
 	v.evaluateTails = sync.OnceValues(func() (samples, error) {
 		return s.evaluate(ctx, uncertainty.Extremes(params), false /* withCauses */)
 	})

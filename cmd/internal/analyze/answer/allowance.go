@@ -14,10 +14,7 @@ const (
 
 // An Allowance is the work that a side result may still take. A nil Allowance sets no limit. It is not safe for
 // concurrent use.
-type Allowance struct {
-	steps     int64
-	fellShort bool
-}
+type Allowance struct{ steps int64 }
 
 // SideAllowance returns the allowance of one side result beside a.
 func (a *Answer) SideAllowance() *Allowance {
@@ -26,18 +23,12 @@ func (a *Answer) SideAllowance() *Allowance {
 
 // Take deducts steps if so many are left, and reports whether they were.
 func (a *Allowance) Take(steps int64) bool {
-	if a == nil {
-		return true
+	if a != nil && steps > a.steps {
+		return false
 	}
-	a.fellShort = steps > a.steps
-	if !a.fellShort {
-		a.steps -= steps
-	}
-	return !a.fellShort
+	a.Spend(steps)
+	return true
 }
-
-// FellShort reports whether the last call of Take has failed.
-func (a *Allowance) FellShort() bool { return a != nil && a.fellShort }
 
 // Spend deducts steps, even if fewer are left.
 func (a *Allowance) Spend(steps int64) {

@@ -133,8 +133,16 @@ func Spread(r *model.Result, samples []model.Result) {
 	}
 }
 
-// RangeOf returns the 5th and 95th percentiles of all, with linear interpolation. all must have at least 20 values.
+// FewestPoints is the length of the shortest beginning of Choices that gives a rough range.
+const FewestPoints = 64
+
+// RangeOf returns the 5th and 95th percentiles of all, with linear interpolation. all must have a value for each of
+// Choices, or for at least the first FewestPoints. In that case, each end moves outward by one value.
 func RangeOf(all []float64) *model.Range {
+	margin := 0.0
+	if len(all) < Points {
+		margin = 1 / float64(len(all))
+	}
 	sorted := slices.Sorted(slices.Values(all))
 	quantile := func(share float64) float64 {
 		// sorted[i] estimates the quantile (i+0.5)/len(all). Solve that for i, and interpolate between its neighbors.
@@ -143,5 +151,5 @@ func RangeOf(all []float64) *model.Range {
 		fraction := index - float64(i)
 		return sorted[i] + fraction*(sorted[i+1]-sorted[i])
 	}
-	return &model.Range{Low: quantile(Low), High: quantile(High)}
+	return &model.Range{Low: quantile(Low - margin), High: quantile(High + margin)}
 }

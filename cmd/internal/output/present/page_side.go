@@ -49,12 +49,12 @@ func compareScenarios(ctx context.Context, a *analyze.Analyzer, verdicts []model
 		}
 	}
 	if c.valid != nil {
-		c.results, err = a.CompareScenarios(ctx, c.valid, verdicts)
+		c.results, err = a.CompareScenarios(ctx, c.valid, verdicts, true /* isSide */)
 	}
 	return c, err
 }
 
-// addScenarios adds the table of `eval --scenario all`, and a note on each scenario that it leaves out.
+// addScenarios adds the table of `eval --scenario all`, and a note on each scenario that it leaves out or open.
 func (b *pageBuilder) addScenarios(context.Context) error {
 	c, err := b.comparison()
 	for _, name := range c.invalid {
@@ -62,6 +62,13 @@ func (b *pageBuilder) addScenarios(context.Context) error {
 	}
 	if err != nil {
 		return b.omitIfUnknown(err, "The scenarios are missing")
+	}
+	isClose := func(v model.Verdict) bool { return v.Status == model.Undecided && v.Open }
+	for _, r := range c.results {
+		if name := r.Scenario.Variant.Scenario; name != "" && slices.ContainsFunc(r.Verdicts, isClose) {
+			b.noteOmission("In the scenario %q, the SLO of %s needs a longer simulation. "+
+				"Run `nines check --scenario all` to get one.", name, r.Result.Target.Name)
+		}
 	}
 	setScenarios(b.page.Answer, c.results)
 	b.scenarios = c.valid

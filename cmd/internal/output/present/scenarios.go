@@ -24,7 +24,7 @@ func Scenarios(ctx context.Context, a *analyze.Analyzer, scenarios []*analyze.An
 	}
 	r := Evaluation(a, e, nil)
 	r.SetHeadline(a.Watched())
-	list, err := a.CompareScenarios(ctx, scenarios, verdicts)
+	list, err := a.CompareScenarios(ctx, scenarios, verdicts, false /* isSide */)
 	if err != nil {
 		return nil, err
 	}
