@@ -95,7 +95,7 @@ func TestApproximatedHangs(t *testing.T) {
 		"service a { runs vm x 3 in zone" + check + "quorum d { vm x 3 in zone elect 5s }\nsystem b = d":                              "",
 		"service a { runs vm x 3 in zone" + check + "service c { runs vm x 1 }\nstandby b { c x 2 in zone }":                          "",
 		"service c { runs vm x 1 }\nstandby a { c x 2 in hung detect 1m }\nstandby b { c x 2 in hung }":                               "a",
-		"service a { runs vm x 3 in zone health check every 5m fall 2 }\nservice b { needs zone[1] }\nservice c { needs a, b }":       "a? c?",
+		"service a { runs vm x 3 in zone health check every 5m fall 2 }\nservice b { needs zone[1] }\nservice c { needs a, b }":       "",
 		"service a { runs vm x 3 in hung" + check + "service b { runs vm x 3 in hung }\nmaintenance m { takes hung every 1w for 1h }": "a",
 		"service a { runs pod x 3 retry 2 timeout 1s deadline 2s }":                                                                   "a?",
 		"pool p { vm x 3 in hung retry 1 deadline 1s }\nservice a { needs p detect 1m }":                                              "a?",

@@ -81,3 +81,18 @@ func TestCommonCauseOfUnequalRates(t *testing.T) {
 		}
 	}
 }
+
+// A retry reaches the same member of a standby, so the average is over whole requests.
+func TestRetriesAtUnequalStandby(t *testing.T) {
+	const design = `component a { fails every 1y repair 1s %s } component b { fails every 1y repair 1s %s }
+		standby g { a, b } service s { calls g %s retry 1 }`
+	for text, worst := range map[string]float64{
+		fmt.Sprintf(design, "errors 50%", "", ""):                                   0.25,
+		fmt.Sprintf(design, "answers in 1s", "answers in fixed(1ms)", "timeout 1s"): math.Exp(-2),
+	} {
+		got := widened(t, text, solvedWithMTTF(t, text), model.Unavailability)
+		if got.Low+math.Abs(got.Value-worst/2)+math.Abs(got.High-worst) > 1e-9 {
+			t.Errorf("%s\ngot %v, want the middle between 0 and %g", text, got, worst)
+		}
+	}
+}

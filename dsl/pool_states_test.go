@@ -187,7 +187,7 @@ func TestStandbyWithDifferentLatencies(t *testing.T) {
 	for text, late := range map[string]float64{
 		"standby g { a, b }\nservice s { calls g timeout 1s }":                (a + b) / 2,
 		"standby g { a, b }\nservice s { calls g timeout 3s over n }":         (a + b) / 2,
-		"standby g { a, b }\nservice s { calls g timeout 3s retry 1 over n }": (a + b) * (a + b) / 4,
+		"standby g { a, b }\nservice s { calls g timeout 3s retry 1 over n }": (a*a + b*b) / 2,
 		"standby g { a, b returns }\nservice s { calls g timeout 3s over n }": (a + crashDown*b) / (1 + crashDown),
 	} {
 		checkExactly(t, pair+text, 1-up*(1-late))

@@ -106,9 +106,7 @@ func TestWideMarginIsDecided(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			// The error in the share of failed tries says nothing about how late the other answers are.
-			isUnbounded := q.Measure == model.Answered && (why == model.TimeoutShares || why == model.UnequalErrors)
-			if v := d.Verdicts[0]; (v.Status == model.Pass) == isUnbounded {
+			if v := d.Verdicts[0]; v.Status != model.Pass {
 				t.Errorf("%s is %s (%s): %s", text, v.Status, why.Note(), v.Reason)
 			}
 		}

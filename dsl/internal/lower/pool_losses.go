@@ -26,6 +26,12 @@ type lossyCall struct {
 
 // addLossTo makes call also fail the requests that loss fails although they can use all their tries.
 func (l *Graph) addLossTo(call *model.Call, loss requestLoss) {
+	loss = slices.Clone(loss)
+	for i, source := range loss {
+		if l.averagedErrors[source.node] && l.sys.Nodes[source.node].Kind == model.Standby {
+			loss[i].byTries = []model.Call{{Errors: l.usualShare(source.node, call.Retry, l.errorsOf)}}
+		}
+	}
 	l.lossyCalls[call] = lossyCall{own: *call, sources: loss}
 	var losses []model.Call
 	for _, source := range loss {

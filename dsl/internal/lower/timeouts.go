@@ -102,11 +102,11 @@ func (l *Graph) IsMixedStandby(node int) bool {
 // lateOnAverage returns the probability that an answer from node misses the timeout of the node call. It assumes that
 // the members of a group answer equally often, except that a standby that fails back always uses its first member.
 func (l *Graph) lateOnAverage(call, node int) model.Prob {
+	settings := l.sys.Nodes[call].Call
 	if !l.IsMixedStandby(node) && !l.HasMixedLatency(node) {
-		settings := l.sys.Nodes[call].Call
 		return l.lateAnswer(call, node, l.delayOf(settings), settings.Timeout)
 	}
-	return meanShare(UsualMembers(&l.sys.Nodes[node]), func(member int) model.Prob { return l.lateOnAverage(call, member) })
+	return l.usualShare(node, settings.Retry, func(member int) model.Prob { return l.lateOnAverage(call, member) })
 }
 
 // TimeoutKey returns a map key that identifies a timeout and a list of distributions with their parameters.

@@ -22,6 +22,19 @@ func meanShare(members []int, shareOf func(member int) model.Prob) (mean model.P
 	return mean
 }
 
+// usualShare returns the share of failed tries that gives a call the mean loss over the usual members of a group. All
+// its tries reach the same member of a standby, so that takes a power mean.
+func (l *Graph) usualShare(group, retries int, shareOf func(member int) model.Prob) model.Prob {
+	n := &l.sys.Nodes[group]
+	mean := meanShare(UsualMembers(n), shareOf)
+	if n.Kind != model.Standby || retries == 0 {
+		return mean
+	}
+	tries := float64(retries + 1)
+	allFail := meanShare(UsualMembers(n), func(member int) model.Prob { return model.ProbOf(math.Pow(shareOf(member).P, tries)) })
+	return model.ProbOf(max(mean.P, math.Pow(allFail.P, 1/tries))) // the powers may underflow
+}
+
 // UsualMembers returns the members that an average includes. Of a standby that fails back, that is only the first.
 func UsualMembers(n *model.Node) []int {
 	if n.Kind == model.Standby && n.Waiting.Returns {
@@ -108,7 +121,7 @@ func (l *Graph) markAveragedErrors() {
 				continue
 			}
 			failed := l.errorSpread(group, l.lossyCalls[n.Call])
-			l.bracketCall(node, model.UnequalErrors, failed, l.usualErrors(group), l.memberErrors(group))
+			l.bracketCall(node, model.UnequalErrors, failed, l.usualShare(group, n.Call.Retry, l.errorsOf), l.memberErrors(group))
 		}
 	}
 }
@@ -125,10 +138,6 @@ func (l *Graph) aboveLoadsFrom(call int, callers map[int]bool, more float64) map
 	})
 }
 
-func (l *Graph) usualErrors(group int) model.Prob {
-	return meanShare(UsualMembers(&l.sys.Nodes[group]), l.errorsOf)
-}
-
 func (l *Graph) memberErrors(group int) (rates []model.Prob) {
 	for _, member := range l.sys.Nodes[group].Children {
 		rates = append(rates, l.errorsOf(member))
@@ -138,7 +147,7 @@ func (l *Graph) memberErrors(group int) (rates []model.Prob) {
 
 // errorSpread returns the spread of a call from the errors of one group among its sources.
 func (l *Graph) errorSpread(group int, c lossyCall) *spread {
-	return spreadOf(l.usualErrors(group), l.memberErrors(group), func(rate model.Prob) float64 {
+	return spreadOf(l.usualShare(group, c.own.Retry, l.errorsOf), l.memberErrors(group), func(rate model.Prob) float64 {
 		var losses []model.Call
 		for _, source := range c.sources {
 			tries := l.fewestReached(source)

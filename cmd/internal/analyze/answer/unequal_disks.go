@@ -22,7 +22,8 @@ const unequalDisksNote = "the range is between the best and the worst of the dis
 // unless unequal disks share a crew. A limit of the solver or the end of ctx leaves the results unchanged.
 func (e Engines) bracketStores(ctx context.Context, sys *model.System, results []model.Result, q Question) error {
 	groups := unequalDisks(sys)
-	if len(groups) == 0 {
+	wantsData := q.Measures == nil || slices.ContainsFunc(q.Measures, model.Measure.OfData)
+	if len(groups) == 0 || !wantsData {
 		return nil
 	}
 	q.Causes = false
@@ -62,7 +63,7 @@ func (e Engines) bracketStores(ctx context.Context, sys *model.System, results [
 				setMeasure(r, m, v)
 			}
 		}
-		if v, known := spanOfCases(cases, name, durabilityOverMission); known {
+		if v, known := spanOfCases(cases, name, durabilityOverMission); known && r.MissionDurability == nil {
 			r.MissionDurability = &v
 		}
 		r.Absent = slices.DeleteFunc(r.Absent, func(a model.Absence) bool { return a.Measures != nil && len(a.Measures) == 0 })

@@ -1,6 +1,7 @@
 package latency
 
 import (
+	"cmp"
 	"slices"
 
 	"nines/model"
@@ -30,6 +31,16 @@ func (c *Calculation) extremeShares(usual []interval, size int) (shares []interv
 
 // ofMembers is spreadOf for a step with Shares.
 func (t *timer) ofMembers(s *model.LatencyStep, c choice, g grid, chosen map[int]spread) (result spread) {
+	if tries := t.commonRetries(s.Steps); tries != nil {
+		var members []try
+		for _, member := range s.Steps {
+			members = append(members, t.tryOf(member, c, g, chosen))
+		}
+		if t.isExtreme {
+			return g.extremeTry(members).repeated(g, tries)
+		}
+		return g.usualTry(members, s.Shares).repeated(g, tries)
+	}
 	if !t.isExtreme {
 		for i, share := range s.Shares {
 			if share > 0 {
@@ -37,13 +48,6 @@ func (t *timer) ofMembers(s *model.LatencyStep, c choice, g grid, chosen map[int
 			}
 		}
 		return result
-	}
-	if tries := t.commonRetries(s.Steps); tries != nil {
-		x := t.tryOf(s.Steps[0], c, g, chosen)
-		for _, member := range s.Steps[1:] {
-			x = g.extremeTry(x, t.tryOf(member, c, g, chosen))
-		}
-		return x.repeated(g, tries)
 	}
 	result = t.spreadOf(s.Steps[0], c, g, chosen)
 	for _, member := range s.Steps[1:] {
@@ -63,20 +67,46 @@ func (t *timer) commonRetries(members []int) *model.Tries {
 	return first
 }
 
-// extremeTry returns a try that bounds a request whose tries go to a and b in a random order. No single member does,
+// usualTry returns a try that goes to each member with the given share.
+func (g grid) usualTry(members []try, shares []float64) (x try) {
+	for i, m := range members {
+		x.succeeds += shares[i] * m.succeeds
+		x.fails += shares[i] * m.fails
+		x.ends += shares[i] * m.ends
+	}
+	if x.ends == 0 {
+		return g.extremeTry(members)
+	}
+	x.succeeds = min(1, x.succeeds)
+	for i, m := range members {
+		x.last = g.mix(x.last, m.last, shares[i]*m.ends/x.ends)
+		if x.fails > 0 {
+			x.failure = g.mix(x.failure, m.failure, shares[i]*m.fails/x.fails)
+		}
+	}
+	return x
+}
+
+// extremeTry returns a try that bounds a request whose tries go to the members in a random order. No single one does,
 // because one may fail more often and the other answer later. The odds of one more failure before a success lie between
 // their probabilities of failure, also if no member is tried twice.
-func (g grid) extremeTry(a, b try) try {
-	if a.fails > b.fails {
-		a, b = b, a
-	}
-	x := a
+func (g grid) extremeTry(members []try) try {
+	byFailures := func(a, b try) int { return cmp.Compare(a.fails, b.fails) }
+	worst := slices.MaxFunc(members, byFailures)
+	x := slices.MinFunc(members, byFailures)
 	if g.roundsUp {
-		x = b
+		x = worst
 	}
-	x.last = g.extreme(a.last, b.last)
-	if a.fails > 0 {
-		x.failure = g.extreme(a.failure, b.failure)
+	// A member counts only for the outcomes that it can have.
+	x.failure = worst.failure
+	x.last = slices.MaxFunc(members, func(a, b try) int { return cmp.Compare(a.ends, b.ends) }).last
+	for _, m := range members {
+		if m.fails > 0 {
+			x.failure = g.extreme(x.failure, m.failure)
+		}
+		if m.ends > 0 {
+			x.last = g.extreme(x.last, m.last)
+		}
 	}
 	return x
 }

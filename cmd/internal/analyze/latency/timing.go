@@ -213,6 +213,7 @@ func (t *timer) inTime(step int, g grid, roundTrip spread) spread {
 // A try holds the distributions of the time of one try, each given its outcome.
 type try struct {
 	succeeds, fails float64 // the probabilities
+	ends            float64 // the one of them that last refers to
 
 	failure spread // of a failed try that is retried
 	last    spread // of the try that ends the request: a success, or a failure if the tries are exhausted
@@ -223,6 +224,7 @@ func (t *timer) tryOf(step int, c choice, g grid, chosen map[int]spread) try {
 	tries := *t.steps[step].Tries
 	roundTrip := t.inTime(step, g, t.spreadOf(t.steps[step].Steps[0], c, g, chosen))
 	x := try{succeeds: tries.Succeeds, fails: tries.Rejected + tries.TimesOut + tries.Fails, last: roundTrip}
+	x.ends = x.succeeds
 	if x.fails == 0 {
 		return x
 	}
@@ -234,6 +236,7 @@ func (t *timer) tryOf(step int, c choice, g grid, chosen map[int]spread) try {
 	if !tries.Exhausted {
 		return x
 	}
+	x.ends = x.fails
 	x.last = x.failure
 	if tries.Rejected > 0 && tries.Rejected < 1 { // An error that is not retried takes as long as an answer.
 		timesOut := tries.TimesOut / (1 - tries.Rejected)

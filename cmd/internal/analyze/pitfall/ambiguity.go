@@ -30,14 +30,14 @@ func SharedComponents(ctx context.Context, sys *model.System) []model.Diagnostic
 	c := &ambiguityCheck{ctx: ctx, sys: sys, unloaded: withoutLoads(sys), engines: answer.Engines{Limits: answer.NewLimits()}.For(answer.Comparison)}
 	var notes []model.Diagnostic
 	evaluated := 0
-	hasPartialCapacity := partialCapacityGroups(sys)
+	hasPartialCapacity, isLimitedAt := partialCapacityGroups(sys)
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
 		if evaluated == maxGroupsChecked {
 			break
 		}
 		isSmallGroup := len(n.Children) >= 2 && len(n.Children) <= maxGroupMembers
-		if !isSmallGroup || hasPartialCapacity[membersKey(n.Children)] {
+		if !isSmallGroup || hasPartialCapacity[membersKey(n.Children)] || isLimitedAt[n.Pos] {
 			continue
 		}
 		if note := c.sharedPartsNote(node); note != nil {
@@ -55,12 +55,13 @@ func SharedComponents(ctx context.Context, sys *model.System) []model.Diagnostic
 }
 
 // partialCapacityGroups finds the groups whose members each serve only a share of the requests, as with `capacity 25%`.
-// It returns the membersKey of each.
+// It returns the membersKey of each, and the positions of the further gates for unequal shares.
 //
 // The loader turns such a group into several groups with the same members, under one Mix node. The downtime of any one
 // of them says little about the service, so SharedComponents skips them.
-func partialCapacityGroups(sys *model.System) map[string]bool {
-	divided := map[string]bool{}
+func partialCapacityGroups(sys *model.System) (divided map[string]bool, gatesAt map[model.Pos]bool) {
+	divided = map[string]bool{}
+	gatesAt = map[model.Pos]bool{}
 	for i := range sys.Nodes {
 		n := &sys.Nodes[i]
 		if n.Kind != model.Mix || len(n.Children) < 2 {
@@ -68,11 +69,13 @@ func partialCapacityGroups(sys *model.System) map[string]bool {
 		}
 		// An ordinary traffic split has different members in each branch, so equal members identify the loader's split.
 		members := sys.Nodes[n.Children[0]].Children
-		if slices.Equal(members, sys.Nodes[n.Children[1]].Children) {
+		second := n.Children[1]
+		if slices.Equal(members, sys.Nodes[second].Children) || slices.Equal(members, sys.Nodes[sys.Original(second)].Children) {
+			gatesAt[n.Pos] = n.Pos.Line > 0
 			divided[membersKey(members)] = true
 		}
 	}
-	return divided
+	return divided, gatesAt
 }
 
 // membersKey converts a list of nodes to a key for a map.

@@ -187,32 +187,30 @@ func (p partialNeed) likeliest(others []partialNeed) (best []partialNeed) {
 	return best
 }
 
-// alias returns the declaration that makes scope.name another name of the dependency, and the edits that use it.
-func (p partialNeed) alias(scope, name string) (declaration string, edits []model.Edit) {
-	declaration = fmt.Sprintf("domain %s { never fails let %s = %s }", scope, name, syntax.Written(p.X))
-	return declaration, []model.Edit{replace(p.X, scope+"."+name), before(p.service, declaration+"\n")}
+// alias returns the edits that refer to the dependency as scope.name.
+func (p partialNeed) alias(scope, name string) []model.Edit {
+	declaration := fmt.Sprintf("domain %s { never fails let %s = %s }", scope, name, syntax.Written(p.X))
+	return []model.Edit{replace(p.X, scope+"."+name), before(p.service, declaration+"\n")}
 }
 
 // addPairing adds the reading in which need selects the same requests as a dependency with the given name.
 func (f *finder) addPairing(need partialNeed, name string) {
-	scope := "as-" + name
-	alias, edits := need.alias(scope, name)
-	f.add(need.Need, edits...).
+	f.add(need.Need, need.alias("as-"+name, name)...).
 		means("The `%s` of `%s` and `%s` select unrelated requests, because their names differ.", need.keyword, name, need.name()).
 		otherwise("If the same requests need both").
-		help("To pair them, give them the same last name: add `%s`, and write `%s.%s` here.", alias, scope, name).
+		help("To pair them, give them the same last name in two domains, as in `east.%s` and `west.%[1]s`.", name).
 		confirm("")
 }
 
 // addOtherPartner adds the reading in which need selects the same requests as other, instead of its present partner.
 func (f *finder) addOtherPartner(need, partner, other partialNeed) {
 	name := "paired-" + need.name()
-	_, edits := need.alias("one-"+name, name)
-	_, otherEdits := other.alias("other-"+name, name)
+	edits := need.alias("one-"+name, name)
+	otherEdits := other.alias("other-"+name, name)
 	written, otherWritten := syntax.Written(need.X), syntax.Written(other.X)
 	f.add(need.Need, append(edits, otherEdits...)...).
-		means("The `%s` of `%s` and `%s` select the same requests, only because of the alphabetical order.",
-			need.keyword, written, syntax.Written(partner.X)).
+		means("The `%s` of `%s` could be paired with `%s` or `%s`, so the alphabetical order decides.",
+			need.keyword, written, syntax.Written(partner.X), otherWritten).
 		otherwise("If the same requests need `%s` and `%s`", written, otherWritten).
 		help("To pair `%s` and `%s`, give both a last name of their own, such as `%s`.", written, otherWritten, name).
 		confirm("")
