@@ -161,7 +161,7 @@ func TestNearlyEqualCopies(t *testing.T) {
 	}
 }
 
-// A service on the same nodes changes no result of s by more than 1% beyond its range.
+// A service on the same nodes changes no result of s by more than 1%, and gives it no wide range.
 func TestUnrelatedService(t *testing.T) {
 	const (
 		check  = "«|health check every 30s fall 2 rise 5|health check every 5s fall 3|eject for 2m|eject for 2m timeout 5s»"
@@ -178,7 +178,8 @@ func TestUnrelatedService(t *testing.T) {
 		together := solvedWithMTTF(t, text)
 		for _, m := range lawMeasures {
 			want := widened(t, text, alone, m).Value
-			if got := widened(t, text, together, m); !(got.Low <= 1.01*want && got.High >= 0.99*want) {
+			if got := widened(t, text, together, m); !(got.Low <= 1.01*want && got.High >= 0.99*want) ||
+				m != model.MTTF && got.High > 1.02*got.Low {
 				t.Errorf("%s\nThe %s is %v, but %g without batch.", text, m, got, want)
 			}
 		}
