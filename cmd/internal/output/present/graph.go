@@ -76,8 +76,10 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 		return g, blastCaption(a, subject.Impacts, g.Blames, opts.Down), nil
 	}
 	caption := plots.GraphCaption(designOf(a, subject.Results), subject.Explanations, g.HasMarks())
-	if x := subject.Explanations; len(x) > 0 && !slices.Contains(a.Headline(), x[0].Target.Name) {
-		// Readers would take the picture to be about the whole model.
+	missed := story.Missed()
+	namesOther := opts.NamesMisses && missed != nil && story.ServiceOf(missed[0].Requirement) != story.Lead
+	if x := subject.Explanations; len(x) > 0 && (namesOther || !slices.Contains(a.Headline(), x[0].Target.Name)) {
+		// Readers would take the picture to be about the whole model, or about the service with the miss.
 		caption.Head += ": " + g.Caused() + " of " + summary.NamesIn(a.System).Label(x[0].Target.Name)
 	}
 	caption.Below = cmp.Or(caption.Below, omission)
