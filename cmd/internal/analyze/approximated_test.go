@@ -15,7 +15,7 @@ import (
 func TestBoundsHoldTheModelAsWritten(t *testing.T) {
 	const (
 		common = `domain zone[2] { hangs every 60d for 9h }
-			domain rack[2] { fails every 60d repair 1h }
+			domain rack[2] { fails every 60d repair 1h loses data }  # so its users share one return
 			component node[2] in zone { fails every 1y repair 1h }
 			component vm { fails every 1y repair 1h }
 			component lb { fails every 5d repair 2m }
