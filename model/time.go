@@ -83,27 +83,6 @@ func (s *System) LoadsAt(t float64) *System {
 	return &then
 }
 
-// Busiest returns the result of LoadsAt for the first time of the week at which the total load is highest. That total
-// is the sum of the Demand of all loads of all nodes, before any caches.
-func (s *System) Busiest() *System {
-	busiest := s
-	most := -1.0 // less than any total load
-	for _, t := range s.Changes() {
-		then := s.LoadsAt(t)
-		sum := 0.0
-		for i := range then.Nodes {
-			for _, l := range then.Nodes[i].Loads {
-				sum += l.Demand
-			}
-		}
-		if sum > most {
-			most = sum
-			busiest = then
-		}
-	}
-	return busiest
-}
-
 // Changes lists, in ascending order, 0 and the times of the week at which any service hours, traffic, load or repair
 // shift of the system begins or ends.
 func (s *System) Changes() []float64 {

@@ -71,3 +71,19 @@ func describeSolutions(t *testing.T, text string, others ...string) string {
 	}
 	return b.String()
 }
+
+// At its own peak, each service needs both of its replicas.
+func TestOutlineAtOwnPeak(t *testing.T) {
+	sys := parse(t, `component vm { fails every 30d repair 1h capacity 20 rps }
+		service day { runs vm x 2  demand 30 rps 09:00-19:00 else 5 rps }
+		service night { runs vm x 2  demand 35 rps 01:00-02:00 else 5 rps }`)
+	outlines, err := analytic.Outline(t.Context(), sys, analytic.ExplainOptions{})
+	if err != nil || len(outlines) != 2 {
+		t.Fatal(len(outlines), err)
+	}
+	for _, x := range outlines {
+		if len(x.Singles) != 2 {
+			t.Errorf("%s has %d single points of failure, want 2", x.Target.Name, len(x.Singles))
+		}
+	}
+}

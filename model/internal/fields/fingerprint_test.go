@@ -65,7 +65,7 @@ func TestEveryFieldChangesFingerprint(t *testing.T) {
 		maintenance m { takes x, y every 1w for 1h }`)), load(t, []byte(`
 		domain zone[2] { fails every 1y repair 1h }
 		component vm { never fails }
-		service checked { runs vm x 2 in zone health check every 5s fall 2 }
+		service checked { runs vm x 2 in zone health check every 1m fall 2 rise 3 }
 		service direct { needs zone[1] }`)))
 
 	counts := map[string]bool{"System.allDelays": true} // fingerprints always include all delays

@@ -22,7 +22,8 @@ type builder struct {
 	nodeByID map[string]int // graph nodes by ID
 	edges    map[Edge]bool  // the edges of the graph
 
-	settled      *model.Structure  // the system at its peak load, with failovers that take no time
+	peak         *model.System     // the system at its peak load
+	settled      *model.Structure  // the same, with failovers that take no time
 	allUp        *model.Evaluation // with nothing down
 	withFailures *model.Evaluation // with the failed parts down, once detection, promotions and elections are over
 	conditions   []model.Condition // of each part, including the effects of failed domains
@@ -95,7 +96,8 @@ func (b *builder) evaluateFailures() error {
 	}
 	b.conditions = b.System.Effective(failures, nil)
 	// Show the system at its peak load, once detection, failovers and elections are over.
-	b.settled = model.NewStructure(b.System.Busiest().Settled())
+	b.peak = b.worstPeak(failures)
+	b.settled = model.NewStructure(b.peak.Settled())
 	noBadDeploys := make([]int, len(b.System.Deploys))
 	b.allUp = b.settled.Evaluate(model.Snapshot{Conditions: noFailures, Live: noBadDeploys})
 	b.withFailures = b.settled.Evaluate(model.Snapshot{Conditions: failures, Live: noBadDeploys})

@@ -38,7 +38,7 @@ func (b *builder) countServices(gate int) memberCount {
 	ownNodes, ownParts := b.exclusiveNeeds(members)
 
 	// Overload is what fails in the system, but not in a copy whose members have no limits.
-	free := *b.System.Busiest().Settled()
+	free := *b.peak.Settled()
 	usual := func(front int) model.Shares {
 		shares, _ := b.allUp.Shares(front)
 		return shares

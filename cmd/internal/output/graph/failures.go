@@ -1,8 +1,10 @@
 package graph
 
 import (
+	"math"
 	"slices"
 
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -147,4 +149,30 @@ func (b *builder) markInterruptions() {
 			}
 		}
 	}
+}
+
+// worstPeak returns the system at the time of the week at which a target serves the smallest share of its requests,
+// given the conditions of the parts. Among equals, it prefers the first peak of the first target.
+func (b *builder) worstPeak(conditions []model.Condition) *model.System {
+	var times []float64
+	for _, t := range b.Targets {
+		times = append(times, b.System.PeakTimes(t)...)
+	}
+	worst := b.System.Busiest()
+	least := math.Inf(1)
+	for _, at := range lists.Unique(times) {
+		then := b.System.LoadsAt(at)
+		if then == b.System { // no load varies
+			break
+		}
+		state := model.Snapshot{Conditions: conditions, Live: make([]int, len(then.Deploys))}
+		evaluation := model.NewStructure(then.Settled()).Evaluate(state)
+		for _, t := range b.Targets {
+			if shares, err := evaluation.Shares(t.Node); err == nil && shares.OK < least {
+				least = shares.OK
+				worst = then
+			}
+		}
+	}
+	return worst
 }

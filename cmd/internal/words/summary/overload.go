@@ -12,7 +12,7 @@ func Overloading(sys *model.System, r *model.Result) []string {
 	if len(r.Budget) == 0 || !slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Loads != nil }) {
 		return nil
 	}
-	peak := sys.Busiest()
+	peak := sys.LoadsAt(sys.PeakTimes(r.Target)[0])
 	idle := peak.Settled()
 	for i := range idle.Nodes {
 		idle.Nodes[i].Loads = nil
