@@ -129,11 +129,19 @@ func (a *Analyzer) addStillMissed(ctx context.Context, improved *Improved) {
 		}
 		return slices.Contains(selected, q) && !slices.ContainsFunc(improved.Plans, coversIt)
 	}
+	staysMissed := func(changed *model.System, i int) bool {
+		q := &a.System.Requirements[i]
+		if !isSameProblem(q, a.System, &changed.Requirements[i], changed) {
+			return false
+		}
+		verdicts, err := a.decideQuickly(ctx, answer.StoryVerdicts, []*model.Requirement{q})
+		return err == nil && verdicts[0].Status == model.Fail
+	}
 	// The written file has the steps of another plan, if this one has none.
 	anySteps := slices.ContainsFunc(improved.Plans, func(p model.Plan) bool { return judge.SeemsReached(&p) && p.Steps != nil })
 	for i := range improved.Plans {
 		if plan := &improved.Plans[i]; plan.Steps != nil || !anySteps {
-			plan.StillMissed = improve.Missed(ctx, a.rater(improved.text), plan.Edits(), isOther)
+			plan.StillMissed = improve.Missed(ctx, a.rater(improved.text), plan.Edits(), isOther, staysMissed)
 		}
 	}
 }

@@ -18,6 +18,8 @@ type requirementCheck struct {
 	obstacles []string     // the first requirements that broken has returned
 
 	isSafe func(*model.Requirement) bool // says which requirements of sys no plan can break; may be nil
+
+	staysMissed func(changed *model.System, i int) bool // see Missed; may be nil
 }
 
 // Broken returns the requirements that the model of rater meets, but would miss with the given edits. It looks only at
@@ -32,14 +34,17 @@ func Broken(
 	return c.broken(ctx, changed)
 }
 
-// Missed is like Broken, but also returns the requirements that are missed without the edits.
+// Missed is like Broken, but also returns the requirements that are missed without the edits. staysMissed decides on
+// those that its quick check leaves open, by their index in the changed system. It may be nil.
 func Missed(
 	ctx context.Context, rater *answer.Rater, edits []model.Edit, isCandidate func(*model.Requirement) bool,
+	staysMissed func(changed *model.System, i int) bool,
 ) []string {
 	c, changed := quickCheck(rater, edits, isCandidate)
 	if changed == nil {
 		return nil
 	}
+	c.staysMissed = staysMissed
 	var texts []string
 	for _, i := range c.missed(ctx, changed) {
 		texts = append(texts, textOf(&changed.Requirements[i]))
@@ -97,7 +102,7 @@ func (c *requirementCheck) missed(ctx context.Context, changed *model.System) []
 	}
 	var missed []int
 	for k, status := range c.engines.Statuses(ctx, changed, requirements...) {
-		if status == model.Fail {
+		if status == model.Fail || status == model.Undecided && c.staysMissed != nil && c.staysMissed(changed, indexes[k]) {
 			missed = append(missed, indexes[k])
 		}
 	}

@@ -89,10 +89,10 @@ func (p *planner) savesAsMuch(part, whole model.Improvement) bool {
 		return false
 	}
 	every := func(*model.Requirement) bool { return true }
-	missed := Missed(p.unmetered, p.opts.Rater, part.Edits, every)
+	missed := Missed(p.unmetered, p.opts.Rater, part.Edits, every, nil)
 	if missed == nil {
 		return true
 	}
-	missedAnyway := Missed(p.unmetered, p.opts.Rater, whole.Edits, every)
+	missedAnyway := Missed(p.unmetered, p.opts.Rater, whole.Edits, every, nil)
 	return !slices.ContainsFunc(missed, func(text string) bool { return !slices.Contains(missedAnyway, text) })
 }
