@@ -28,6 +28,7 @@ const (
 	StoryVerdicts                 // the same for an output that has no room for their causes and failover times
 	Advice                        // the solver's search for fixes
 	QuickAdvice                   // the same for a plan that must take about a second
+	FirstTry                      // the solver's first try at a model that may turn out to need a simulation
 	Trial                         // one of many changed models in a search
 	Confirmation                  // a changed model on whose result a goal or a requirement depends
 	Comparison                    // another reading of a statement, for a note
@@ -36,8 +37,7 @@ const (
 	Hover                         // the results that an editor shows on hover
 	Groups                        // the availabilities of the redundant groups in a diagram
 
-	firstVerdicts // the solver's first try at verdicts, before a short simulation
-	shortVerdicts // that simulation
+	shortVerdicts // the short simulation that follows a FirstTry at verdicts
 	gapVerdicts   // see DecideOptions.FillGaps
 	rareVerdicts  // the same for an event that no run has seen yet
 	sketch        // the first try at a short history
@@ -80,6 +80,7 @@ var limits = [...]limit{
 	StoryVerdicts:     {share: 0.25, inexact: inexactWork, nodes: 1_000_000},
 	Advice:            {share: 2},
 	QuickAdvice:       {steps: 1_500_000_000},
+	FirstTry:          {share: 0.25, inexact: inexactWork},
 	Trial:             {share: 0.25, events: 400_000, until: 0.01},
 	Confirmation:      {share: 1, events: 1_200_000, until: 0.01},
 	Comparison:        {steps: 10_000_000, nodes: 50_000, states: 1_000, noBounds: true, events: 100_000},
@@ -88,7 +89,6 @@ var limits = [...]limit{
 	Hover:             {nodes: 300_000, states: 30_000, noBounds: true},
 	Groups:            {share: 0.05, inexact: inexactWork / 10, events: 300_000, until: defaultUntil},
 
-	firstVerdicts: {share: 0.25, inexact: inexactWork},
 	shortVerdicts: {events: 300_000},
 	gapVerdicts:   {events: followUpShare},
 	rareVerdicts:  {events: 3 * budget},

@@ -195,7 +195,7 @@ func (d *decider) solveCheaply(ctx context.Context, verdicts []*model.Verdict) (
 	if d.engines.task != Results || !d.maySimulate() {
 		return d.solve(ctx, verdicts, d.engines)
 	}
-	outOfWork, err := d.solve(ctx, verdicts, d.engines.For(firstVerdicts))
+	outOfWork, err := d.solve(ctx, verdicts, d.engines.For(FirstTry))
 	if err == nil {
 		err = d.judgeByBaseline(ctx)
 	}
