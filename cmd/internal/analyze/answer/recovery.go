@@ -76,7 +76,7 @@ func DrillDomains(ctx context.Context, sys *model.System, x *model.Explanation) 
 	var drills []model.Survival
 	for i := range x.Losses {
 		if l := &x.Losses[i]; l.Up {
-			part := slices.IndexFunc(sys.Parts, func(p model.Part) bool { return p.Name == l.Domain.Name })
+			part := slices.IndexFunc(sys.Parts, func(p model.Part) bool { return p.Kind == model.Domain && p.Name == l.Domain.Name })
 			survived = append(survived, l)
 			drills = append(drills, model.Survival{Count: 1, Parts: []int{part}})
 		}

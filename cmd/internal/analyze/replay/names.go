@@ -55,7 +55,11 @@ func newDirectory(sys *model.System) *directory {
 	}
 	byName := map[string]int{} // indexes of d.members
 	for i := range sys.Parts {
-		if p := &sys.Parts[i]; failsByItself(p) {
+		if p := &sys.Parts[i]; p.Kind == model.Partition { // Any shorter name means the part that it cuts off.
+			name := sys.PartEvent(i).String()
+			d.matches[matchFullName][strings.ToLower(name)] = []int{len(d.members)}
+			d.members = append(d.members, member{name: name, part: i})
+		} else if failsByItself(p) {
 			d.findOrAdd(byName, p.Name, p.Title).part = i
 		}
 	}

@@ -63,6 +63,11 @@ func newScriptedSystem(l *faultLog) (*scriptedSystem, error) {
 		addedParts:    map[string]int{},
 		forcesRestart: partsThatForceRestarts(l.sys),
 	}
+	for i := range s.sys.Parts {
+		if p := &s.sys.Parts[i]; p.Kind == model.Partition { // locateSites needs a name of its own.
+			p.Name = s.sys.PartEvent(i).String()
+		}
+	}
 	for _, f := range l.rows {
 		s.sitesByRow = append(s.sitesByRow, s.sitesOf(f))
 	}

@@ -206,7 +206,7 @@ func sharesByDeclaration(sys *model.System, results []model.Result) map[string][
 	declarations := map[string][]string{} // by component: the other names that its downtime is counted under
 	for _, p := range sys.Parts {
 		declaredAs, createdBy := p.Template, p.Group
-		declarations[p.Name] = []string{model.Unindexed(declaredAs), model.Unindexed(createdBy)}
+		declarations[p.Name] = append(declarations[p.Name], model.Unindexed(declaredAs), model.Unindexed(createdBy))
 	}
 	all := map[string][]downtimeShare{}
 	for _, r := range results {

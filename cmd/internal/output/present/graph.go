@@ -170,6 +170,9 @@ func namedParts(sys *model.System, names []string) ([]int, error) {
 		var known []string
 		for i := range sys.Parts {
 			p := &sys.Parts[i]
+			if p.Kind == model.Partition {
+				continue
+			}
 			known = append(known, p.Name)
 			if p.Name == name || strings.HasPrefix(p.Name, name+"[") {
 				parts = append(parts, i)
@@ -193,12 +196,12 @@ func partUnavailability(sys *model.System, explanations []model.Explanation) fun
 	for _, x := range explanations {
 		for _, importance := range x.Importance {
 			if !importance.Mode { // It is about the whole component, not one of its failure modes.
-				down[importance.Name] = importance.Probability
+				down[importance.String()] = importance.Probability
 			}
 		}
 	}
 	return func(part int) (float64, bool) {
-		probability, known := down[sys.Parts[part].Name]
+		probability, known := down[sys.PartEvent(part).String()]
 		return probability, known
 	}
 }
