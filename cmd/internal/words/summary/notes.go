@@ -164,15 +164,21 @@ func ValueNotes(shown []Shown) []model.Diagnostic {
 	type explanation struct{ code, note string }
 	explanationOf := func(v Shown) explanation { return explanation{code: v.NoteCode(), note: v.Note} }
 	var notes []model.Diagnostic
+	isNoted := map[string]bool{} // by service: an earlier note is about approximate values
 	for _, same := range lists.Group(explained, explanationOf) {
-		notes = append(notes, valueNote(same))
+		isFurther := slices.ContainsFunc(same, func(v Shown) bool { return isNoted[v.Service] })
+		notes = append(notes, valueNote(same, isFurther))
+		for _, v := range same {
+			isNoted[v.Service] = isNoted[v.Service] || v.Method == model.Approximate
+		}
 	}
 	return notes
 }
 
 // valueNote returns one note for values that have the same code and the same explanation. An example is "The
 // availability of shop is known only within bounds: ...". The code decides the wording. values must not be empty.
-func valueNote(values []Shown) model.Diagnostic {
+// A further note on a service names its measures, because their marks do not tell it from the first.
+func valueNote(values []Shown, isFurther bool) model.Diagnostic {
 	var services []string
 	var measures []model.Measure
 	for _, v := range values {
@@ -184,7 +190,7 @@ func valueNote(values []Shown) model.Diagnostic {
 	// Name the measures if there are few, or if the values are exact, simulated or unknown and so have no "≈".
 	subject := "The values marked " + marksOf(values) + " for " + model.JoinNames(services)
 	hasUnknown := slices.ContainsFunc(values, func(v Shown) bool { return v.Form() == quantity.Unknown })
-	if len(measures) <= 2 || values[0].Method != model.Approximate || hasUnknown {
+	if len(measures) <= 2 || values[0].Method != model.Approximate || hasUnknown || isFurther {
 		subject = "The " + measureNames(measures) + " of " + model.JoinNames(services)
 	}
 	verb, estimatePhrase := " is", " is an estimate"
