@@ -174,7 +174,10 @@ func testCommandsAgree(t *testing.T, file string) {
 		}
 	}
 	command := func(name string) view {
-		_, stdout, _ := run(name, file, "--format", "json")
+		code, stdout, stderr := run(name, file, "--format", "json")
+		if stdout == "" {
+			t.Fatalf("%s exits with %d: %s", name, code, stderr)
+		}
 		return viewOf(t, stdout)
 	}
 	files := load.NewFiles(nil)

@@ -193,6 +193,24 @@ func TestSolvedPlansOnAnyCores(t *testing.T) {
 	}
 }
 
+// compareBriefly compares two versions of a model, and counts the samples of the second.
+func compareBriefly(t *testing.T, before, after string) (c *VersionComparison, samples int) {
+	t.Helper()
+	var versions [2]*Version
+	var err error
+	for i, text := range []string{before, after} {
+		a := analyzerOf(t, load.Stdin, text)
+		if versions[i], err = a.EvaluateVersion(t.Context(), VersionOptions{Brief: true}, versions[0]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	counter := countSamples(versions[1].Analyzer)
+	if c, err = Compare(t.Context(), versions[0], versions[1], CompareOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	return c, counter.samples
+}
+
 // TestLikelyChangeWithinAllowance checks that a brief comparison that cannot afford all samples says so, and that its
 // range is only a little wider than the true one. In the second case, only the old version could afford them.
 func TestLikelyChangeWithinAllowance(t *testing.T) {
@@ -201,22 +219,28 @@ func TestLikelyChangeWithinAllowance(t *testing.T) {
 		component vm { fails every 1000y repair 1s }
 		service shop { runs vm x %d  needs db }`
 	for _, oldReplicas := range []int{60, 2} {
-		var versions [2]*Version
-		for i, text := range []string{fmt.Sprintf(text, "1000h", oldReplicas), fmt.Sprintf(text, "500h", 60)} {
-			var err error
-			a := analyzerOf(t, load.Stdin, text)
-			if versions[i], err = a.EvaluateVersion(t.Context(), VersionOptions{Brief: true}, versions[0]); err != nil {
-				t.Fatal(err)
-			}
-		}
-		counter := countSamples(versions[1].Analyzer)
-		c, err := Compare(t.Context(), versions[0], versions[1], CompareOptions{})
-		if err != nil || len(c.Ranges) != 1 || len(c.Notes) != 1 || c.Notes[0].Code != "N224" || counter.samples > 300 {
-			t.Fatalf("got %+v and %v from %d samples", c, err, counter.samples)
+		c, samples := compareBriefly(t, fmt.Sprintf(text, "1000h", oldReplicas), fmt.Sprintf(text, "500h", 60))
+		if len(c.Ranges) != 1 || len(c.Notes) != 1 || c.Notes[0].Code != "N224" || samples > 300 {
+			t.Fatalf("got %+v from %d samples", c, samples)
 		}
 		change := func(hours float64) float64 { return (hours/(500+hours) - hours/(1000+hours)) * model.Year }
 		if r := c.Ranges[0].Range; math.Abs(r.Low/change(1)-1) > 1e-6 || r.High < change(40) || r.High > 1.2*change(40) {
 			t.Errorf("got %v, want %v to %v", r, change(1), change(40))
 		}
+	}
+}
+
+// TestLikelyChangeBeyondAllowance checks that a note takes the place of a range whose fewest samples cost too much.
+func TestLikelyChangeBeyondAllowance(t *testing.T) {
+	text := "component vm { fails every 1000y repair 1s }\n"
+	var needs []string
+	for i := range 30 {
+		text += fmt.Sprintf("param fix%d = 1h (20m to 3h)\ncomponent db%[1]d { fails every 1y repair fix%[1]d }\n", i)
+		needs = append(needs, fmt.Sprint("db", i))
+	}
+	text += "service shop { runs vm x 400  needs " + strings.Join(needs, ", ") + " }"
+	c, samples := compareBriefly(t, text, strings.ReplaceAll(text, "every 1y", "every 2y"))
+	if c.Ranges != nil || len(c.Notes) != 1 || !strings.Contains(c.Notes[0].Summary, "change of shop is not shown") {
+		t.Errorf("got the ranges %v and the notes %v from %d samples", c.Ranges, c.Notes, samples)
 	}
 }
