@@ -37,9 +37,11 @@ type CurveQuestion struct {
 	Targets  []string
 	Measure  model.Measure // the reliability or the point availability
 	End      float64       // in seconds; 0 ends the curves where they have settled
-	Coarse   bool          // fewer points are enough
+	Coarse   bool          // the curves are a side result, with fewer points and limited work
 	Simulate bool          // simulate even if the solver could calculate the curves
 	Runs     int           // of a simulation
+
+	allowance *Allowance // of the solver, for all points together
 
 	// Parallel calls do with each index from 0 to n-1, and returns the first error.
 	Parallel func(ctx context.Context, n int, do func(ctx context.Context, i int) error) error
@@ -58,6 +60,7 @@ func (e Engines) Curves(ctx context.Context, sys *model.System, q CurveQuestion)
 	if q.Coarse {
 		steps = coarseSteps
 		q.Runs /= coarseRunsDivisor
+		q.allowance = &Allowance{steps: sideMultiple * usualWork(sys)} // With less, simulating would save little time.
 	}
 	if !q.Simulate {
 		curves, err := e.solveCurves(ctx, sys, q, steps)
@@ -76,7 +79,14 @@ func (e Engines) solveCurves(ctx context.Context, sys *model.System, q CurveQues
 			return nil, err
 		}
 	}
-	return e.trace(ctx, sys, q, withMaintenanceDates(sys, sampleTimes(end, steps, q.Measure)))
+	times := withMaintenanceDates(sys, sampleTimes(end, steps, q.Measure))
+	if q.allowance != nil {
+		const typical = 0.4 // a share of end that settlingTime has not left in the cache
+		if _, err := e.solveOneOf(ctx, sys, q, typical*end, len(times)); err != nil {
+			return nil, err
+		}
+	}
+	return e.trace(ctx, sys, q, times)
 }
 
 func (e Engines) simulateCurves(ctx context.Context, sys *model.System, q CurveQuestion, steps int) ([]Curve, error) {
@@ -166,6 +176,17 @@ func (e Engines) solveAt(ctx context.Context, sys *model.System, q Question) ([]
 	return results, err
 }
 
+// solveOneOf is solveAt for one of n points that take about the same work. It reports that a limit was reached unless
+// the allowance covers them all.
+func (e Engines) solveOneOf(ctx context.Context, sys *model.System, q CurveQuestion, time float64, n int) ([]model.Result, error) {
+	metered, steps := Metered(ctx)
+	results, err := e.solveAt(metered, sys, q.at(time))
+	if err == nil && !q.allowance.Take(int64(n)*steps()) {
+		return nil, markov.ErrWork
+	}
+	return results, err
+}
+
 // trace solves the curves at the given times. It returns an error as soon as a value is missing.
 func (e Engines) trace(ctx context.Context, sys *model.System, q CurveQuestion, times []float64) ([]Curve, error) {
 	results := make([][]model.Result, len(times)) // by time, and then by target
@@ -208,7 +229,7 @@ func (e Engines) settlingTime(ctx context.Context, sys *model.System, q CurveQue
 		return 0, err
 	}
 	for range maxHalvings {
-		atHalf, err := e.solveAt(ctx, sys, q.at(end/2))
+		atHalf, err := e.solveOneOf(ctx, sys, q, end/2, 1)
 		if err != nil {
 			return 0, err
 		}
