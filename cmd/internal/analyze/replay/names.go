@@ -56,7 +56,7 @@ func newDirectory(sys *model.System) *directory {
 	byName := map[string]int{} // indexes of d.members
 	for i := range sys.Parts {
 		if p := &sys.Parts[i]; p.Kind == model.Partition { // Any shorter name means the part that it cuts off.
-			name := sys.PartEvent(i).String()
+			name := loggedName(sys, i)
 			d.matches[matchFullName][strings.ToLower(name)] = []int{len(d.members)}
 			d.members = append(d.members, member{name: name, part: i})
 		} else if failsByItself(p) {
@@ -80,6 +80,29 @@ func (d *directory) findOrAdd(byName map[string]int, name, title string) *member
 		d.add(name, title)
 	}
 	return &d.members[byName[name]]
+}
+
+// preferLinksOf makes a name that several networks use mean the link or partition on which t depends.
+func (d *directory) preferLinksOf(sys *model.System, t model.Target) {
+	for _, part := range sys.Relevant([]model.Target{t}) {
+		if kind := sys.Parts[part].Kind; kind != model.NetworkLink && kind != model.Partition {
+			continue
+		}
+		name := loggedName(sys, part)
+		for _, i := range d.matches[matchFullName][strings.ToLower(name)] {
+			if d.members[i].name == name {
+				d.members[i].part = part
+			}
+		}
+	}
+}
+
+// loggedName returns the name of a part in a log. That tells a partition from the part that it cuts off.
+func loggedName(sys *model.System, part int) string {
+	if sys.Parts[part].Kind == model.Partition {
+		return sys.PartEvent(part).String()
+	}
+	return sys.Parts[part].Name
 }
 
 // failsByItself reports whether p represents something real that can fail. It is false for the artificial parts that

@@ -64,9 +64,7 @@ func newScriptedSystem(l *faultLog) (*scriptedSystem, error) {
 		forcesRestart: partsThatForceRestarts(l.sys),
 	}
 	for i := range s.sys.Parts {
-		if p := &s.sys.Parts[i]; p.Kind == model.Partition { // locateSites needs a name of its own.
-			p.Name = s.sys.PartEvent(i).String()
-		}
+		s.sys.Parts[i].Name = loggedName(observed, i) // for locateSites
 	}
 	for _, f := range l.rows {
 		s.sitesByRow = append(s.sitesByRow, s.sitesOf(f))
@@ -197,6 +195,9 @@ func (s *scriptedSystem) newSite(m member, f fault) *site {
 // partialFailure returns the part for the failure with `hits` that the service m has under the given name, or
 // model.None.
 func (l *faultLog) partialFailure(m member, mode string) int {
+	if mode == "" && m.part != model.None { // The name alone could find a link of another network.
+		return model.None
+	}
 	name := model.Name{Declared: m.name, Label: mode}.String()
 	return slices.IndexFunc(l.sys.Parts, func(p model.Part) bool { return strings.EqualFold(p.Name, name) }) // None is -1
 }

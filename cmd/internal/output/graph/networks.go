@@ -49,7 +49,7 @@ func (b *builder) describeNetwork(box *Node, index int) {
 		box.State = Degraded
 	}
 
-	// An explanation identifies a link only by its name, which a link in another network may have too.
+	// An explanation does not say which network a link belongs to.
 	if b.causes == nil || !b.usesNetwork(b.Explanations[0].Target.Node, index) {
 		return
 	}
