@@ -57,8 +57,7 @@ func newDirectory(sys *model.System) *directory {
 	for i := range sys.Parts {
 		if p := &sys.Parts[i]; p.Kind == model.Partition { // Any shorter name means the part that it cuts off.
 			name := loggedName(sys, i)
-			d.matches[matchFullName][strings.ToLower(name)] = []int{len(d.members)}
-			d.members = append(d.members, member{name: name, part: i})
+			d.addOnly(name, member{name: name, part: i})
 		} else if failsByItself(p) {
 			d.findOrAdd(byName, p.Name, p.Title).part = i
 		}
@@ -82,19 +81,31 @@ func (d *directory) findOrAdd(byName map[string]int, name, title string) *member
 	return &d.members[byName[name]]
 }
 
-// preferLinksOf makes a name that several networks use mean the link or partition on which t depends.
+// preferLinksOf makes a name that several networks use mean the first such link or partition on which t depends.
 func (d *directory) preferLinksOf(sys *model.System, t model.Target) {
-	for _, part := range sys.Relevant([]model.Target{t}) {
-		if kind := sys.Parts[part].Kind; kind != model.NetworkLink && kind != model.Partition {
+	for _, part := range slices.Backward(sys.Relevant([]model.Target{t})) {
+		p := &sys.Parts[part]
+		if p.Kind != model.NetworkLink && p.Kind != model.Partition {
 			continue
 		}
 		name := loggedName(sys, part)
-		for _, i := range d.matches[matchFullName][strings.ToLower(name)] {
-			if d.members[i].name == name {
-				d.members[i].part = part
+		d.addOnly(name, member{name: name, part: part})
+		for _, n := range sys.Networks {
+			if text, isQualified := strings.CutPrefix(p.Name, n.Name+"."); isQualified {
+				d.addOnly(strings.TrimSuffix(name, p.Name)+text, member{name: name, part: part})
 			}
 		}
 	}
+}
+
+// addOnly makes m the only member with the given full name, and gives it no other names.
+func (d *directory) addOnly(name string, m member) {
+	index := slices.IndexFunc(d.members, func(other member) bool { return other.part == m.part })
+	if index < 0 {
+		index = len(d.members)
+		d.members = append(d.members, m)
+	}
+	d.matches[matchFullName][strings.ToLower(name)] = []int{index}
 }
 
 // loggedName returns the name of a part in a log. That tells a partition from the part that it cuts off.
