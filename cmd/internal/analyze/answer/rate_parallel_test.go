@@ -67,7 +67,7 @@ func TestCoresShareSimulations(t *testing.T) {
 // where the steps run out.
 func TestNewCachesOnAnyCores(t *testing.T) {
 	shared := NewLimits()
-	for seed := range uint64(modeltest.Sample(4, 100)) {
+	for seed := range uint64(modeltest.Sample(10, 100)) { // With seed 9, they run out deep inside the histories of the domains.
 		sys := load(t, modeltest.DesignWithTies(seed))
 		solve := func(l Limits, steps int64) []any {
 			ctx, spent := Metered(t.Context())

@@ -243,7 +243,7 @@ func (e *Environment) meanMatricesIn(at []int, ages, weights []float64) []blas64
 func (e *Environment) mergedHistories(at []int, events int) []history {
 	const maxCellsPerKind = 3 // further identical cells do not add to the distance between histories
 	key := fmt.Sprint(at, events)
-	if known := e.histories[key]; known != nil {
+	if known, isKnown := e.histories[key]; isKnown { // It is empty if the work has run out.
 		return known
 	}
 	var all []history
