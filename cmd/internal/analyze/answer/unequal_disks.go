@@ -72,6 +72,27 @@ func (e Engines) bracketStores(ctx context.Context, sys *model.System, results [
 	return nil
 }
 
+// judgeByEqualDisks decides the open requirements on data loss that lie outside the range of bracketStores.
+func (d *decider) judgeByEqualDisks(ctx context.Context, verdicts []*model.Verdict) {
+	for _, v := range verdicts {
+		if v.Status != model.Undecided || !v.Requirement.Measure.OfData() || d.opts.SimulateAll {
+			continue
+		}
+		q := d.question([]*model.Verdict{v})
+		q.deciding = nil // They belong to d.sys, and not to its versions with equal disks.
+		results := []model.Result{{
+			Target: d.sys.Targets[v.Requirement.Target],
+			Absent: []model.Absence{model.TooManyStates.Absence(slices.Clone(dataMeasures))},
+		}}
+		if d.engines.bracketStores(ctx, d.sys, results, q) != nil {
+			continue // The simulation reports what is wrong with the model.
+		}
+		if judged := v.Requirement.Judge(&results[0]); judged.Status != model.Undecided {
+			*v = judged
+		}
+	}
+}
+
 var dataMeasures = []model.Measure{model.Durability, model.DataLoss, model.MTTDL}
 
 func lacksDataLoss(r *model.Result) bool {

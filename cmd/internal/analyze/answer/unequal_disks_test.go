@@ -36,3 +36,17 @@ func TestBracketStores(t *testing.T) {
 		}
 	}
 }
+
+// TestVerdictsOnUnequalDisks checks that Decide uses the range too, for a loss that is too rare to simulate.
+func TestVerdictsOnUnequalDisks(t *testing.T) {
+	sys := load(t, `component a { fails every 3y repair 1d loses data }
+		component b { fails every 3.03y repair 1d loses data }
+		crew ops x 1 { repairs a, b }
+		store s { a x 10, b x 10  read 16  write 16 }
+		require s.durability >= 99.9999999%`)
+	engines := Engines{ceiling: limit{steps: 50_000_000, events: 1000}}
+	d, err := engines.Decide(t.Context(), sys, Requirements(sys, nil), DecideOptions{})
+	if err != nil || d.Verdicts[0].Status != model.Pass || d.Verdicts[0].Value.Note != unequalDisksNote {
+		t.Errorf("got %+v and %v", d, err)
+	}
+}

@@ -147,6 +147,7 @@ func (e Engines) Decide(
 	}
 	d.judgeByRisks()
 	if d.maySimulate() {
+		d.judgeByEqualDisks(ctx, unsolved)
 		d.judgeByHistories(ctx)
 		err = d.simulate(ctx, e, 1-2*fixedRisk-d.riskTaken)
 	} else if opts.FillGaps {
