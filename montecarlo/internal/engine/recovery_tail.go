@@ -27,6 +27,9 @@ func (x *Process) extendTail(b *buffer, share float64) {
 	if n > 0 {
 		// The share that was current until now expires one recovery time from now.
 		m.Timers[n-1].expiry = x.Now + x.P.Sys.Nodes[b.Node].Recovers
+		if x.Keys != nil {
+			m.Timers[n-1].key = TimerKey(x.Keys.nodes[b.Node], x.Keys.current)
+		}
 	}
 	// The new share outlasts all earlier shares that are not larger.
 	for n > 0 && m.Timers[n-1].share <= share {
@@ -41,10 +44,10 @@ func (x *Process) extendTail(b *buffer, share float64) {
 func (x *Process) InTail(b *buffer) bool { return b.tail && len(x.Modules[b.Module].Timers) > 1 }
 
 // IsBusy reports whether some module is recovering, or a recovery tail is under way.
-func (x *Process) IsBusy() bool {
-	if x.NumRecovering > 0 {
-		return true
-	}
+func (x *Process) IsBusy() bool { return x.NumRecovering > 0 || x.InAnyTail() }
+
+// InAnyTail reports whether a recovery tail is under way.
+func (x *Process) InAnyTail() bool {
 	for i := range x.P.Buffers {
 		if x.InTail(&x.P.Buffers[i]) {
 			return true

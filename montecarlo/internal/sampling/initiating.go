@@ -28,9 +28,6 @@ type initiator struct {
 	evaluations    float64  // the mean number of nodes evaluated for each event that follows it
 }
 
-// MeanRecovery returns the mean time from the failure until the system is idle again, in seconds.
-func (o *initiator) MeanRecovery() float64 { return o.meanRecovery }
-
 // canBeForced reports whether a branch can begin with o at any moment. That requires a usable hazard rate, which a
 // fixed lifetime, for example, does not have.
 func (o *initiator) canBeForced() bool { return o.unforceableLaw == nil }
