@@ -323,7 +323,7 @@ func Bound(v model.Value) (sign string, x float64) {
 	switch {
 	case v.Method != model.Simulated || !v.Bounded || v.Low == v.High:
 		return "", 0
-	case v.Value == 0 && v.Low == 0: // nothing was observed
+	case v.Value == 0 && v.Low == 0 && Finite(v.High): // nothing was observed
 		return "< ", v.High
 	case v.Value == v.High: // the simulator reported its upper bound in place of an estimate
 		return "< ", v.Value

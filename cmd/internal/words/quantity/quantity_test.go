@@ -223,6 +223,7 @@ func TestFigure(t *testing.T) {
 		{"1.29e-7", exact(model.WrongShare, 1.29e-7)},
 		{"0 %", exact(model.WrongShare, 0)},
 		{"< 1.2e-7", within(model.WrongShare, 0, 0, 1.2e-7)},
+		{"> 0", within(model.Nines, 0, 0, math.Inf(1))},
 		{"< 1.20 %", within(model.WrongShare, 0, 0, 0.012)},
 		{"5.03 ± 0.18 h", within(model.Downtime, 18101, 17453, 18749)},
 		{"< 3.80 s", within(model.Downtime, 0, 0, 3.8)},
