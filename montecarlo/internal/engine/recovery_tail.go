@@ -27,9 +27,6 @@ func (x *Process) extendTail(b *buffer, share float64) {
 	if n > 0 {
 		// The share that was current until now expires one recovery time from now.
 		m.Timers[n-1].expiry = x.Now + x.P.Sys.Nodes[b.Node].Recovers
-		if x.Keys != nil {
-			m.Timers[n-1].key = TimerKey(x.Keys.nodes[b.Node], x.Keys.current)
-		}
 	}
 	// The new share outlasts all earlier shares that are not larger.
 	for n > 0 && m.Timers[n-1].share <= share {
