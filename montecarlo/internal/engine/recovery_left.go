@@ -1,7 +1,7 @@
 package engine
 
-// RecoveryLeft estimates the seconds until a module and its followers have finished the present steps of their recovery,
-// and the recovery tails are over. It needs a process with keys, in which those steps have timers.
+// RecoveryLeft estimates the seconds until a module and its followers have finished the present steps of their
+// recovery, and the recovery tails are over. It needs a process with keys, in which those steps have timers.
 func (x *Process) RecoveryLeft(module int32) float64 {
 	left := x.ownRecoveryLeft(module)
 	for _, f := range x.P.Modules[module].Followers {
