@@ -53,38 +53,6 @@ func (x *Process) InAnyTail() bool {
 	return false
 }
 
-// TailAfter returns the most seconds by which recovery tails prolong the harm that a change of state does to a target.
-// That is the longest chain of the tails whose dependencies fail more requests in the row to than in the row from.
-func (x *Process) TailAfter(from, to, target int32) float64 {
-	begins := map[int]bool{}
-	for i, b := range x.P.Buffers {
-		if b.tail && x.Answers.Rows[to].unanswered[i] > x.Answers.Rows[from].unanswered[i] {
-			begins[int(b.Node)] = true
-		}
-	}
-	if len(begins) == 0 {
-		return 0
-	}
-	return x.P.longestTails(x.P.Sys.Targets[target].Node, begins, map[int]float64{})
-}
-
-// longestTails returns the length of the longest chain of the given tails at or below a node. known caches the results.
-func (p *Program) longestTails(node int, tails map[int]bool, known map[int]float64) float64 {
-	seconds, isKnown := known[node]
-	if isKnown {
-		return seconds
-	}
-	known[node] = 0 // ends a cycle of dependencies
-	for _, child := range p.Sys.Nodes[node].Children {
-		seconds = max(seconds, p.longestTails(child, tails, known))
-	}
-	if tails[node] {
-		seconds += p.Sys.Nodes[node].Recovers
-	}
-	known[node] = seconds
-	return seconds
-}
-
 // TailLoad returns an upper bound on the mean number of recovery tails that are under way at one time.
 func (p *Program) TailLoad() float64 {
 	load := 0.0
