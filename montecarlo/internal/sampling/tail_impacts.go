@@ -4,16 +4,14 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"sort"
 
+	"nines/montecarlo/internal/engine"
 	"nines/montecarlo/internal/stats"
 )
 
 // This file adds the harm of `recovers in` to the trials of impacts.go, in which no time passes. It plays a trial again
 // with running buffers. So the rules of the simulation itself decide which tails begin, and which targets they reach.
-
-// lengthBands is the number of lengths with which a failure is replayed if it meets `tolerates`. The first band has the
-// shorter half of the failures, the second the next quarter, and so on. The longest failure of a band stands for it.
-const lengthBands = 16
 
 // maxBufferChanges limits the work for one step of a replay.
 const maxBufferChanges = 1 << 10
@@ -48,7 +46,7 @@ func (x *Sampler) tryTails(run trialRun) {
 	}
 	bands := 1
 	if hasTolerance {
-		bands = lengthBands
+		bands = lengthBands(run.frequency * run.chance * x.P.LongestMeanRecovery)
 	}
 	beforeFailure := len(x.Undos)
 	triedFurther := false
@@ -72,13 +70,23 @@ func (x *Sampler) tryTails(run trialRun) {
 	}
 }
 
+// lengthBands returns the number of lengths with which a failure is replayed if it meets `tolerates`. The first band
+// has the shorter half of the failures, the second the next quarter, and so on, until the rest is negligible. load is
+// the share of the time that the tails would take if every failure got through.
+func lengthBands(load float64) int {
+	const negligible = 1e-10 // 3 ms per year
+	const fewest, most = 4, 64
+	return min(max(math.Ilogb(load/negligible), fewest), most)
+}
+
 // play repeats the steps of the trial, each with the length that is exceeded with the probability survival. It then
 // ends all failures of the sequence, and lets the tails run out.
 func (r *replay) play(x *Sampler, survival float64) {
 	x.AdvanceBuffers(x.Now) // gives them a history
 	for i, change := range r.changes {
 		x.ApplyChange(r.module, change.state, change.clock)
-		r.passTime(x, x.Now+r.steps[i].stay*x.stretchOfStay(r.module, survival), change.row)
+		length := lengthAt(x.survivalOfStep(&r.trial, r.steps[i].stay), survival)
+		r.passTime(x, x.Now+length, change.row)
 	}
 	x.RevertExceptBuffers(r.start)
 	r.passTime(x, math.Inf(1), r.rowBefore)
@@ -120,14 +128,37 @@ func (r *replay) addTail(x *Sampler, row, counted int32, stay float64) {
 	}
 }
 
-// stretchOfStay returns the multiple of its mean that the present step of a module exceeds with the probability
-// survival.
-func (x *Sampler) stretchOfStay(module int32, survival float64) float64 {
-	clock, _ := x.typicalNext(module)
-	for _, t := range x.Details[x.Modules[module].State].Timers {
-		if t.Clock == clock && t.Mean() > 0 {
-			return t.SurvivalQuantile(survival) / t.Mean()
+// A survivalFunc returns the probability that a state lasts for more than the given time.
+type survivalFunc func(seconds float64) float64
+
+// survivalOfStep returns the survival function of the present step of t, which also ends with any earlier failure of
+// the sequence. stay is its mean length if no clock of the module ends it.
+func (x *Sampler) survivalOfStep(t *trial, stay float64) survivalFunc {
+	clock, mean := x.typicalNext(t.module)
+	if clock == engine.NoClock {
+		mean = stay
+	}
+	own := func(seconds float64) float64 { return math.Exp(-seconds / mean) }
+	for _, timer := range x.Details[x.Modules[t.module].State].Timers {
+		if timer.Clock == clock && mean > 0 {
+			speed := timer.Mean() / mean
+			own = func(seconds float64) float64 { return timer.Survival(seconds * speed) }
 		}
 	}
-	return -math.Log(survival) // an exponential time
+	earlier := t.earlier
+	if earlier == nil {
+		return own
+	}
+	return func(seconds float64) float64 { return own(seconds) * earlier(seconds) }
+}
+
+// lengthAt returns the length that is exceeded with the given probability, rounded down to a fine geometric grid.
+func lengthAt(survival survivalFunc, probability float64) float64 {
+	const points, shortest, longest = 1 << 16, 1e-6, 1e12
+	length := func(point int) float64 { return shortest * math.Pow(longest/shortest, float64(point)/points) }
+	end := sort.Search(points, func(point int) bool { return survival(length(point)) <= probability })
+	if end == 0 {
+		return 0
+	}
+	return length(end - 1)
 }
