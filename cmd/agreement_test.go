@@ -15,6 +15,7 @@ import (
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/checks"
 	"nines/model"
 	"nines/model/modeltest"
 )
@@ -64,7 +65,7 @@ func viewOf(t *testing.T, r any) (v view) {
 // viewOfResults returns the view of typed results and verdicts.
 func viewOfResults(t *testing.T, sys *model.System, results []model.Result, verdicts []model.Verdict) view {
 	t.Helper()
-	r := report.Check{Report: report.New("eval", report.NewInput("", "", nil, sys), sys)}
+	r := checks.Check{Report: report.New("eval", report.NewInput("", "", nil, sys), sys)}
 	r.SetResults(results)
 	r.SetVerdicts(verdicts)
 	return viewOf(t, r)

@@ -23,16 +23,13 @@ var raisedTwice = []string{
 	"N312", // `served` in a model, and in a flag
 }
 
-// compilerStages lists the packages that share their codes with package dsl.
-var compilerStages = []string{"dsl/internal/diag", "dsl/internal/lower", "dsl/internal/rewrite"}
-
 // recognizedOnly lists, by package, the codes that it names in a constant only to rank or filter the notes of others.
 var recognizedOnly = map[string][]string{
-	"cmd/internal/analyze":         {"W101", "W141"},
-	"cmd/internal/analyze/pitfall": {"W119"},
-	"cmd/internal/output/report":   {"N211"},
-	"cmd/internal/words/summary":   {"N232"},
-	"dsl/draft":                    {"E161", "E163", "W103"},
+	"cmd/internal/analyze":                 {"W101", "W141"},
+	"cmd/internal/analyze/pitfall":         {"W119"},
+	"cmd/internal/output/report/explained": {"N211"},
+	"cmd/internal/words/summary":           {"N232"},
+	"dsl/draft":                            {"E161", "E163", "W103"},
 }
 
 // TestCodes checks that every code in the source is explained, and that every explained code is raised. Only one
@@ -41,7 +38,7 @@ func TestCodes(t *testing.T) {
 	raisers := map[string][]string{}
 	for file, syntax := range parsedSources(t) {
 		pkg := path.Dir(file)
-		if slices.Contains(compilerStages, pkg) {
+		if strings.HasPrefix(pkg, "dsl/internal/") { // The stages of the compiler share their codes.
 			pkg = "dsl"
 		}
 		raised, mentioned := codesIn(syntax)

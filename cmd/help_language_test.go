@@ -10,7 +10,7 @@ import (
 func TestCoreLanguagePage(t *testing.T) {
 	const (
 		file   = "../docs/language/README.md"
-		notice = "<!-- The text above is generated from cmd/language.md. Edit that file, " +
+		notice = "<!-- The text above is generated from cmd/internal/commands/help/language.md. Edit that file, " +
 			"then run: UPDATE=1 go test ./cmd -run CoreLanguage -->\n"
 	)
 	page := read(t, file)
@@ -18,7 +18,7 @@ func TestCoreLanguagePage(t *testing.T) {
 	if !found {
 		t.Fatalf("%s lacks the line %s", file, notice)
 	}
-	source := read(t, "language.md")
+	source := read(t, "internal/commands/help/language.md")
 	compare(t, file, page, source+"\n"+notice+topics)
 
 	_, help, _ := run("help", "language")

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"nines/cmd/internal/cli"
+	"nines/cmd/internal/commands/help"
 	"nines/dsl"
 	"nines/dsl/syntax"
 	"nines/model/dist"
@@ -19,7 +21,7 @@ func TestHelp(t *testing.T) {
 	overview := helpOutput(t, "--help")
 	manual := helpOutput(t, "manual")
 	pages := map[string]string{"--help": overview}
-	for _, c := range newProgram(nil, io.Discard, io.Discard).root().Commands() {
+	for _, c := range rootCommand(cli.NewProgram(nil, io.Discard, io.Discard)).Commands() {
 		if c.Hidden {
 			continue
 		}
@@ -33,7 +35,7 @@ func TestHelp(t *testing.T) {
 	}
 	pages["help language"] = helpOutput(t, "help", "language")
 	for _, word := range languageWords() {
-		pages["help "+word] = keywordHelp([]string{word})
+		pages["help "+word] = help.KeywordHelp([]string{word})
 	}
 	for name, page := range pages {
 		for line := range strings.SplitSeq(page, "\n") {
@@ -48,7 +50,7 @@ func TestHelp(t *testing.T) {
 func TestKeywordHelp(t *testing.T) {
 	words := regexp.MustCompile(`[\pL\pN%]+`)
 	for _, word := range languageWords() {
-		got := words.FindAllString(keywordHelp([]string{word}), -1)
+		got := words.FindAllString(help.KeywordHelp([]string{word}), -1)
 		for _, want := range words.FindAllString(dsl.About(word), -1) {
 			if !slices.Contains(got, want) && want != "or" { // "or" can stand between two examples
 				t.Errorf("the help for `%s` lacks the word %q", word, want)
@@ -62,7 +64,7 @@ func TestKeywordHelp(t *testing.T) {
 
 // languageWords returns the keywords, the measures, the distributions and the first words of alternative spellings.
 func languageWords() []string {
-	words := keywords()
+	words := help.Keywords()
 	for _, family := range dist.Families {
 		words = append(words, family.Name)
 	}
@@ -81,21 +83,4 @@ func helpOutput(t *testing.T, args ...string) string {
 		t.Errorf("nines %v: exit code %d", args, code)
 	}
 	return out.String()
-}
-
-// TestKeywordExamples checks that the help for each keyword has an example: code that is more than one word. The help
-// for a distribution shows its arguments instead.
-func TestKeywordExamples(t *testing.T) {
-	for _, word := range keywords() {
-		about := dsl.About(word)
-		hasExample := false
-		for i, piece := range strings.Split(about, "`") {
-			if isCode := i%2 == 1; isCode && strings.ContainsAny(piece, " (") {
-				hasExample = true
-			}
-		}
-		if !hasExample {
-			t.Errorf("add an example for `%s` to dsl/keywords.md: %s", word, about)
-		}
-	}
 }

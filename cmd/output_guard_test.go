@@ -19,6 +19,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"nines/cmd/internal/cli"
+	"nines/cmd/internal/cli/disk"
+	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/commands/core"
+	"nines/cmd/internal/commands/simulate"
 	"nines/model/modeltest"
 )
 
@@ -47,30 +52,30 @@ type writer struct {
 	line       string // OUT stands for the file
 	reads      string // its inputs, separated by spaces
 	edits      string // the input that it changes in place, if the line has no OUT
-	replaces   replaceable
+	replaces   cli.Replaceable
 	isProgress bool // the file is saved during the work, and is complete at any time
 }
 
 const bothModels = "shop.nines used.nines"
 
 var writers = []writer{
-	{line: "init OUT", replaces: noFile},
+	{line: "init OUT", replaces: cli.NoFile},
 	{line: "eval shop.nines --output OUT", reads: bothModels},
 	{line: "explain shop.nines --output OUT", reads: bothModels},
 	{line: "improve shop.nines --to 99.9% --output OUT", reads: bothModels},
-	{line: "improve shop.nines --to 99.9% --write OUT", reads: bothModels, replaces: anyFile},
+	{line: "improve shop.nines --to 99.9% --write OUT", reads: bothModels, replaces: cli.AnyFile},
 	{line: "improve shop.nines --to 99.9% --plot OUT", reads: bothModels},
 	{line: "check shop.nines --output OUT", reads: bothModels},
 	{line: "check shop.nines --output junit:OUT", reads: bothModels},
 	{line: "check typo.nines --fix", edits: "typo.nines"},
-	{line: "import compose . --output OUT", reads: "compose.yaml", replaces: noFile},
-	{line: "import terraform . --output OUT", reads: "main.tf", replaces: noFile},
-	{line: "import terraform . --update cloud.nines --output OUT", reads: "main.tf", replaces: anyFile},
-	{line: "import galileo tree.dft --output OUT", reads: "tree.dft", replaces: anyFile},
+	{line: "import compose . --output OUT", reads: "compose.yaml", replaces: cli.NoFile},
+	{line: "import terraform . --output OUT", reads: "main.tf", replaces: cli.NoFile},
+	{line: "import terraform . --update cloud.nines --output OUT", reads: "main.tf", replaces: cli.AnyFile},
+	{line: "import galileo tree.dft --output OUT", reads: "tree.dft", replaces: cli.AnyFile},
 	{line: "import compose . --update shop.nines", edits: "shop.nines"},
-	{line: "known --output OUT", reads: "figures.csv", replaces: anyFile},
-	{line: "fit log.csv --output OUT", reads: "log.csv", replaces: earlierFit},
-	{line: "fit log.csv --update shop.nines --output OUT", reads: "log.csv used.nines", replaces: earlierFit},
+	{line: "known --output OUT", reads: "figures.csv", replaces: cli.AnyFile},
+	{line: "fit log.csv --output OUT", reads: "log.csv", replaces: cli.EarlierFit},
+	{line: "fit log.csv --update shop.nines --output OUT", reads: "log.csv used.nines", replaces: cli.EarlierFit},
 	{line: "fit log.csv --update shop.nines --output ./shop.nines", edits: "shop.nines"},
 	{line: "fit log.csv --update shop.nines", edits: "shop.nines"},
 	{line: "replay shop.nines log.csv --runs 2 --output OUT", reads: bothModels + " log.csv"},
@@ -109,7 +114,7 @@ func (w writer) target(t *testing.T) string {
 // atWrite is a context that calls a function when the command begins to write, and from then on has its error.
 type atWrite struct {
 	context.Context
-	p       *program
+	p       *cli.Program
 	happens func() error
 	mutex   sync.Mutex
 	err     error
@@ -118,8 +123,8 @@ type atWrite struct {
 func (c *atWrite) Err() error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if c.p.writing.TryLock() {
-		c.p.writing.Unlock()
+	if c.p.Writing.TryLock() {
+		c.p.Writing.Unlock()
 	} else {
 		c.err = c.happens()
 	}
@@ -130,21 +135,21 @@ func (c *atWrite) Err() error {
 func (w writer) expect(t *testing.T, wantCode int, wantMessage string, meanwhile func() error) {
 	t.Helper()
 	var stderr bytes.Buffer
-	p := newProgram(nil, io.Discard, &stderr)
-	defer func() { p.releaseContext() }()
-	root := p.root()
+	p := cli.NewProgram(nil, io.Discard, &stderr)
+	defer func() { p.ReleaseContext() }()
+	root := rootCommand(p)
 	start := root.PersistentPreRunE
 	root.PersistentPreRunE = func(c *cobra.Command, args []string) error {
 		err := start(c, args)
 		if meanwhile != nil {
-			p.ctx = &atWrite{Context: p.ctx, p: p, happens: sync.OnceValue(meanwhile)}
+			p.Ctx = &atWrite{Context: p.Ctx, p: p, happens: sync.OnceValue(meanwhile)}
 		}
 		return err
 	}
 	root.SetArgs(strings.Fields(strings.ReplaceAll(w.line, "OUT", outFile)))
-	code := exitOK
-	if err := p.ending(root.Execute()); err != nil {
-		code = p.printError(err)
+	code := exit.OK
+	if err := p.Ending(root.Execute()); err != nil {
+		code = p.PrintError(err)
 	}
 	if code != wantCode || !regexp.MustCompile(wantMessage).Match(stderr.Bytes()) {
 		t.Errorf("exit %d, want %d and %q:\n%s", code, wantCode, wantMessage, &stderr)
@@ -177,7 +182,7 @@ var guards = map[string]func(t *testing.T, w writer){
 		for input := range strings.FieldsSeq(w.reads) {
 			before := contentOf(t, input)
 			must(t, os.Symlink(input, outFile))
-			w.expect(t, exitInvalid, "would overwrite|already exists", nil)
+			w.expect(t, exit.CodeInvalid, "would overwrite|already exists", nil)
 			wantContent(t, input, before)
 			must(t, os.Remove(outFile))
 		}
@@ -189,37 +194,37 @@ var guards = map[string]func(t *testing.T, w writer){
 		const namesake = "component vm { fails every 1y repair 1h }\nservice shop { needs vm }\n"
 		writeTestFile(t, "mine.nines", namesake)
 		must(t, os.Symlink("mine.nines", outFile))
-		if w.replaces == anyFile {
-			w.expect(t, exitOK, "is in mine.nines.bak", nil)
+		if w.replaces == cli.AnyFile {
+			w.expect(t, exit.OK, "is in mine.nines.bak", nil)
 			wantContent(t, "mine.nines.bak", namesake)
 			return
 		}
-		w.expect(t, exitInvalid, "overwrite a model|already exists", nil)
+		w.expect(t, exit.CodeInvalid, "overwrite a model|already exists", nil)
 		wantContent(t, "mine.nines", namesake)
 	},
 	"a model with another extension gets a backup": func(t *testing.T, w writer) {
-		if w.edits != "" || w.replaces == noFile || w.replaces == earlierFit {
+		if w.edits != "" || w.replaces == cli.NoFile || w.replaces == cli.EarlierFit {
 			return
 		}
 		writeTestFile(t, outFile, guardedModel)
 		for range 3 {
-			w.expect(t, exitOK, "", nil)
+			w.expect(t, exit.OK, "", nil)
 		}
 		wantContent(t, outFile+".bak", guardedModel)
-		if hasContent(outFile + "-2.bak") {
+		if disk.HasContent(outFile + "-2.bak") {
 			t.Error("the backups pile up")
 		}
 	},
 	"a model that is saved meanwhile stays": func(t *testing.T, w writer) {
 		file := w.edits
-		if w.replaces == noFile || w.replaces == earlierFit {
+		if w.replaces == cli.NoFile || w.replaces == cli.EarlierFit {
 			file = outFile
 		}
 		if file == "" {
 			return
 		}
 		saved := guardedFiles["other.nines"]
-		w.expect(t, exitInvalid, "changed after|already exists|overwrite a model", func() error {
+		w.expect(t, exit.CodeInvalid, "changed after|already exists|overwrite a model", func() error {
 			return os.WriteFile(file, []byte(saved), 0o666)
 		})
 		wantContent(t, file, saved)
@@ -233,13 +238,13 @@ var guards = map[string]func(t *testing.T, w writer){
 		must(t, err)
 		defer log.Close()
 		must(t, os.Symlink(fmt.Sprint("/dev/fd/", log.Fd()), outFile))
-		w.expect(t, exitOK, "", nil)
+		w.expect(t, exit.OK, "", nil)
 		if added, kept := strings.CutPrefix(contentOf(t, "log"), earlierText); !kept || added == "" {
 			t.Errorf("kept the log: %v, added %.80q", kept, added)
 		}
 	},
 	"the mode and the owner stay": func(t *testing.T, w writer) {
-		if w.replaces == noFile {
+		if w.replaces == cli.NoFile {
 			return
 		}
 		file := w.target(t)
@@ -255,38 +260,38 @@ var guards = map[string]func(t *testing.T, w writer){
 		}
 		want := describe()
 		before := contentOf(t, file)
-		w.expect(t, exitOK, "", nil)
+		w.expect(t, exit.OK, "", nil)
 		if got := describe(); got != want || contentOf(t, file) == before {
 			t.Errorf("got %s, want %s and a new content", got, want)
 		}
 	},
-	"a signal":  func(t *testing.T, w writer) { w.expectStop(t, context.Canceled, exitInterrupted) },
-	"a timeout": func(t *testing.T, w writer) { w.expectStop(t, context.DeadlineExceeded, exitUndecided) },
+	"a signal":  func(t *testing.T, w writer) { w.expectStop(t, context.Canceled, exit.CodeInterrupted) },
+	"a timeout": func(t *testing.T, w writer) { w.expectStop(t, context.DeadlineExceeded, exit.CodeUndecided) },
 }
 
 // expectStop stops w at the last moment, when the command itself no longer notices.
 func (w writer) expectStop(t *testing.T, reason error, code int) {
 	stop := func() error { return reason }
 	switch {
-	case w.replaces == noFile:
+	case w.replaces == cli.NoFile:
 		w.expect(t, code, "", stop)
-	case strings.HasPrefix(w.line, "check ") && w.edits == "" && code != exitInterrupted: // It has all its verdicts.
+	case strings.HasPrefix(w.line, "check ") && w.edits == "" && code != exit.CodeInterrupted: // It has all its verdicts.
 		file := w.target(t)
-		w.expect(t, exitOK, "time ran out", stop)
+		w.expect(t, exit.OK, "time ran out", stop)
 		if contentOf(t, file) == earlierText {
 			t.Error("the earlier result is still there")
 		}
 	case w.isProgress:
 		file := w.target(t)
 		w.expect(t, code, "", stop)
-		_, err := readRecord(file)
+		_, err := simulate.ReadRecord(file)
 		must(t, err)
 	default:
 		file := w.target(t)
 		before := contentOf(t, file)
 		w.expect(t, code, "", stop)
 		wantContent(t, file, before)
-		if got := hasContent(file + ".partial"); got != (w.edits == "") {
+		if got := disk.HasContent(file + ".partial"); got != (w.edits == "") {
 			t.Errorf("there is a partial file: %v", got)
 		}
 	}
@@ -304,7 +309,7 @@ func TestWriteGuards(t *testing.T) {
 		"simulate shop.nines --runs 20 --shard 1/1 -o shop.part",
 		"import terraform . -o cloud.nines",
 	} {
-		writer{line: line}.expect(t, exitOK, "", nil)
+		writer{line: line}.expect(t, exit.OK, "", nil)
 	}
 	for _, w := range writers {
 		for name, guard := range guards {
@@ -326,18 +331,18 @@ func TestSameResultAfterTimeout(t *testing.T) {
 	timedOut, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
 	for range 2 {
-		p := newProgram(nil, io.Discard, io.Discard)
-		p.ctx = timedOut
-		p.stop.hasEstimate = true
-		must(t, p.ending(p.write(outFile, []byte(earlierText))))
+		p := cli.NewProgram(nil, io.Discard, io.Discard)
+		p.Ctx = timedOut
+		p.Stop.HasEstimate = true
+		must(t, p.Ending(p.Write(outFile, []byte(earlierText))))
 	}
 }
 
 // TestWritersAreListed keeps a new command or flag from avoiding the guards or their test.
 func TestWritersAreListed(t *testing.T) {
-	for _, c := range newProgram(nil, io.Discard, io.Discard).root().Commands() {
+	for _, c := range rootCommand(cli.NewProgram(nil, io.Discard, io.Discard)).Commands() {
 		c.Flags().VisitAll(func(flag *pflag.Flag) {
-			if value, _ := pflag.UnquoteUsage(flag); value != "FILE" || slices.Contains(inputFlags, flag.Name) {
+			if value, _ := pflag.UnquoteUsage(flag); value != "FILE" || slices.Contains(cli.InputFlags, flag.Name) {
 				return
 			}
 			uses := func(w writer) bool {
@@ -350,13 +355,13 @@ func TestWritersAreListed(t *testing.T) {
 		})
 	}
 	writes := regexp.MustCompile(
-		`\b(os\.(WriteFile|Create|OpenFile|Rename|Remove|Truncate)\w*|replaceFile|overwrite|appendToStream|createNumbered)\(`)
-	guardFiles := []string{"output_files.go", "output_guard.go", "output_backup.go"}
-	for _, pattern := range []string{"*.go", "internal/*/*.go", "internal/*/*/*.go"} {
+		`\b(os\.(WriteFile|Create|OpenFile|Rename|Remove|Truncate)\w*|ReplaceFile|AppendToStream|CreateNumbered)\(`)
+	guardFiles := []string{"internal/cli/disk/files.go", "internal/cli/output_guard.go", "internal/cli/output_backup.go"}
+	for _, pattern := range []string{"*.go", "internal/*/*.go", "internal/*/*/*.go", "internal/*/*/*/*.go"} {
 		files, err := filepath.Glob(pattern)
 		must(t, err)
 		for _, file := range files {
-			if strings.HasSuffix(file, "_test.go") || slices.Contains(guardFiles, file) {
+			if strings.HasSuffix(file, "_test.go") || slices.Contains(guardFiles, filepath.ToSlash(file)) {
 				continue
 			}
 			if call := writes.FindString(contentOf(t, file)); call != "" {
@@ -368,13 +373,13 @@ func TestWritersAreListed(t *testing.T) {
 
 // TestWatchGuard checks that the watch page saves through the guards too.
 func TestWatchGuard(t *testing.T) {
-	watched := &watchedModel{file: filepath.Join(t.TempDir(), "shop.nines")}
-	writeTestFile(t, watched.file, "read")
-	_, _, err := watched.read()
+	watched := &core.WatchedModel{File: filepath.Join(t.TempDir(), "shop.nines")}
+	writeTestFile(t, watched.File, "read")
+	_, _, err := watched.Read()
 	must(t, err)
-	writeTestFile(t, watched.file, "saved meanwhile")
-	if watched.write([]byte("from the page")) == nil {
+	writeTestFile(t, watched.File, "saved meanwhile")
+	if watched.Write([]byte("from the page")) == nil {
 		t.Error("got no error")
 	}
-	wantContent(t, watched.file, "saved meanwhile")
+	wantContent(t, watched.File, "saved meanwhile")
 }

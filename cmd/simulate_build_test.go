@@ -5,6 +5,10 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"nines/cmd/internal/cli/build"
+	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/commands/simulate"
 )
 
 func writeTestFile(t *testing.T, name, text string) {
@@ -27,15 +31,15 @@ func TestNameOfBuild(t *testing.T) {
 		"v1.2.1-0.20260102030405-0123456789ab": false,
 		"(devel)":                              false,
 	} {
-		name := nameOfBuild(version, "one")
-		if copied := nameOfBuild(version, "copy"); copied != name {
+		name := build.NameOfBuild(version, "one")
+		if copied := build.NameOfBuild(version, "copy"); copied != name {
 			t.Errorf("the same executable is called %q and %q", name, copied)
 		}
-		if other := nameOfBuild(version, "other"); (other == name) != isRelease {
+		if other := build.NameOfBuild(version, "other"); (other == name) != isRelease {
 			t.Errorf("two executables are called %q and %q", name, other)
 		}
 	}
-	if first, second := nameOfBuild("(devel)", "none"), nameOfBuild("(devel)", "none"); first == second {
+	if first, second := build.NameOfBuild("(devel)", "none"), build.NameOfBuild("(devel)", "none"); first == second {
 		t.Errorf("two unreadable executables are both called %q", first)
 	}
 }
@@ -46,7 +50,7 @@ func TestOtherDevelopmentBuild(t *testing.T) {
 	writeTestFile(t, "s.nines", "component a { fails every 30d repair 1h }\nsystem s = a\n")
 	run := func(command string) (stderr string) {
 		var messages strings.Builder
-		if code := Run(strings.Fields(command), strings.NewReader(""), io.Discard, &messages); code != exitOK {
+		if code := Run(strings.Fields(command), strings.NewReader(""), io.Discard, &messages); code != exit.OK {
 			t.Fatalf("%s: exit code %d\n%s", command, code, &messages)
 		}
 		return messages.String()
@@ -61,14 +65,14 @@ func TestOtherDevelopmentBuild(t *testing.T) {
 		if messages := run(command); messages != "" {
 			t.Errorf("%s, with the same build: %s", command, messages)
 		}
-		for _, build := range []string{version(), nameOfBuild(version(), "s.nines")} {
-			r, err := readRecord(file)
+		for _, build := range []string{build.Version(), build.NameOfBuild(build.Version(), "s.nines")} {
+			r, err := simulate.ReadRecord(file)
 			if err != nil {
 				t.Fatal(err)
 			}
 			r.Version = build
-			r.state = []byte("of no use to this build")
-			writeTestFile(t, file, string(r.bytes()))
+			r.State = []byte("of no use to this build")
+			writeTestFile(t, file, string(r.Bytes()))
 			if messages := run(command); !strings.Contains(messages, "another version of nines") {
 				t.Errorf("%s, with the build %q: %s", command, build, messages)
 			}

@@ -261,6 +261,8 @@ func TestOutputsDoNotChoose(t *testing.T) {
 	} {
 		chooses := regexp.MustCompile(pattern)
 		files, _ := filepath.Glob("internal/output/*/*.go")
+		below, _ := filepath.Glob("internal/output/*/*/*.go")
+		files = append(files, below...)
 		pages, _ := filepath.Glob("internal/editor/live/*.go")
 		if files == nil || pages == nil {
 			t.Fatal("the outputs have moved")

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/dsl/internal/eval"
 	"nines/model"
 	"nines/model/dist"
 	"nines/model/modeltest"
@@ -70,7 +71,7 @@ func TestAdvice(t *testing.T) {
 func TestDistributionExamples(t *testing.T) {
 	open := func(_, name string) (File, error) { return File{Name: name, Text: []byte("1h\n2h\n")}, nil }
 	for _, family := range dist.Families {
-		text := "component c { fails every 90d repair " + exampleOf(dist.Lookup(family.Name)) + " }\nsystem s = c"
+		text := "component c { fails every 90d repair " + eval.ExampleOf(dist.Lookup(family.Name)) + " }\nsystem s = c"
 		if sys, list := Load("example.nines", []byte(text), Options{Open: open}); sys == nil {
 			t.Errorf("%s\n%+v", text, list)
 		}

@@ -3,6 +3,8 @@ package dsl
 import (
 	"slices"
 	"strings"
+
+	"nines/dsl/internal/symbols"
 )
 
 // markBackground marks the targets that these comments of an imported model list. It ignores unknown names.
@@ -10,12 +12,12 @@ import (
 //	# [background: mailer, backup]  users do not call these
 //	# [public: shop, admin]         users can call these
 //	# [entry: shop]                 this gets the headline
-func (b *builder) markBackground(src *Source) {
+func (b *builder) markBackground(src *symbols.SourceFile) {
 	background := markedNames(src, "background")
 	public := markedNames(src, "public")
 	entries := markedNames(src, "entry")
-	for i := range b.sys.Targets {
-		t := &b.sys.Targets[i]
+	for i := range b.Sys.Targets {
+		t := &b.Sys.Targets[i]
 		t.Background = slices.Contains(background, t.Name)
 		t.Public = slices.Contains(public, t.Name)
 		t.Entry = slices.Contains(entries, t.Name)
@@ -23,8 +25,8 @@ func (b *builder) markBackground(src *Source) {
 }
 
 // markedNames returns the names in the comments that begin with a marker such as `[tag: a, b]`.
-func markedNames(src *Source, tag string) (names []string) {
-	for _, c := range src.file.Comments {
+func markedNames(src *symbols.SourceFile, tag string) (names []string) {
+	for _, c := range src.File.Comments {
 		if rest, found := strings.CutPrefix(c.Text, "# ["+tag+":"); found {
 			list, _, _ := strings.Cut(rest, "]")
 			names = append(names, strings.Fields(strings.ReplaceAll(list, ",", " "))...)

@@ -1,12 +1,10 @@
 package dsl
 
 import (
-	"maps"
-	"slices"
 	"strings"
 
 	"nines/dsl/internal/diag"
-	"nines/dsl/internal/walk"
+	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -24,26 +22,26 @@ type Declaration struct {
 // loaded, the statements of each file that it uses follow, once for each file. The names from a used file get a
 // prefix: after `use "pay.nines" as pay`, its db is listed as "pay.db".
 func (src *Source) Declarations() []Declaration {
-	return src.prefixedDeclarations("", map[string]bool{})
+	return prefixedDeclarations(src.main, "", map[string]bool{})
 }
 
 // prefixedDeclarations returns the declarations of src and of the files that it uses, with prefix before their names.
 // It skips the files whose names are in seen, and adds the others to seen.
-func (src *Source) prefixedDeclarations(prefix string, seen map[string]bool) []Declaration {
-	if seen[src.name] {
+func prefixedDeclarations(src *symbols.SourceFile, prefix string, seen map[string]bool) []Declaration {
+	if seen[src.Name] {
 		return nil
 	}
-	seen[src.name] = true
+	seen[src.Name] = true
 	var list []Declaration
-	for _, d := range src.ownDeclarations() {
+	for _, d := range ownDeclarations(src) {
 		if d.Name != "" {
 			d.Name = prefix + d.Name
 		}
 		list = append(list, d)
 	}
-	for _, use := range usesIn(src.file.Statements) {
-		if used := src.used[use.File.Value()]; used != nil {
-			list = append(list, used.prefixedDeclarations(prefix+use.Name.Text+".", seen)...)
+	for _, use := range usesIn(src.File.Statements) {
+		if used := src.Used[use.File.Value()]; used != nil {
+			list = append(list, prefixedDeclarations(used, prefix+use.Name.Text+".", seen)...)
 		}
 	}
 	return list
@@ -66,7 +64,7 @@ func usesIn(statements []syntax.Statement) []*syntax.Use {
 // Uses returns the paths in the `use` statements of the file, as written.
 func (src *Source) Uses() []string {
 	var names []string
-	for _, use := range usesIn(src.file.Statements) {
+	for _, use := range usesIn(src.main.File.Statements) {
 		names = append(names, use.File.Value())
 	}
 	return names
@@ -74,13 +72,13 @@ func (src *Source) Uses() []string {
 
 // ownDeclarations returns the top-level statements of this file, without those of the files that it uses. A comment at
 // the end of a line belongs to the last statement on that line.
-func (src *Source) ownDeclarations() []Declaration {
-	file := src.file
+func ownDeclarations(src *symbols.SourceFile) []Declaration {
+	file := src.File
 	comments := map[int]string{} // by line
 	for _, c := range file.Comments {
 		comments[c.Pos.Line] = strings.TrimSpace(strings.TrimLeft(c.Text, "#"))
 	}
-	r := diag.NewReporter(src.diagFile()) // only to convert positions
+	r := diag.NewReporter(src.DiagFile()) // only to convert positions
 	var list []Declaration
 	previousEnd := 0 // the last line of the previous statement
 	for i, s := range file.Statements {
@@ -129,29 +127,14 @@ func takeComments(comments map[int]string, statement model.Pos, previousEnd int)
 // Statements returns the syntax of the named file, which is src or a file that it has loaded with `use`. The caller
 // must not change it. The result is nil for any other file.
 func (src *Source) Statements(file string) []syntax.Statement {
-	if found := src.find(file); found != nil {
-		return found.file.Statements
+	if found := src.main.Find(file); found != nil {
+		return found.File.Statements
 	}
 	return nil
 }
 
 // Ignores reports whether a `# nines: ignore` comment suppresses a diagnostic that was found after loading.
 func (src *Source) Ignores(d model.Diagnostic) bool {
-	found := src.find(d.Pos.File)
-	return found != nil && found.diagFile().Ignores(d)
-}
-
-// find returns the source of the named file among src and the files that it uses, or nil.
-func (src *Source) find(file string) *Source {
-	usedBy := func(user *Source) []*Source {
-		user.reading.Lock()
-		defer user.reading.Unlock()
-		return slices.Collect(maps.Values(user.used))
-	}
-	for other := range walk.Reachable([]*Source{src}, usedBy) {
-		if other.name == file {
-			return other
-		}
-	}
-	return nil
+	found := src.main.Find(d.Pos.File)
+	return found != nil && found.DiagFile().Ignores(d)
 }

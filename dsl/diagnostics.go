@@ -5,6 +5,10 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"nines/dsl/internal/nodes"
+	"nines/dsl/internal/operations"
+	"nines/dsl/internal/rewrite"
 )
 
 // A Code documents one kind of diagnostic.
@@ -80,3 +84,14 @@ func Explain(id string) *Code {
 	}
 	return nil
 }
+
+// Copies is the diagnostic code of the note that lists which dependencies were copied and which are shared.
+const Copies = rewrite.CopiesCode
+
+// SeparateRepairs is the code of a note. It tells the user that after a common cause, each replica is repaired
+// separately.
+const SeparateRepairs = operations.SeparateRepairsCode
+
+// RetryStorm is the code of the note on a capacity that fits its usual load, but not the retries of callers that time
+// out. To learn whether a change would bring that risk, load the changed model and look for this code.
+const RetryStorm = nodes.RetryStormCode

@@ -5,12 +5,13 @@ import (
 	"slices"
 
 	"nines/dsl/internal/diag"
+	"nines/dsl/internal/symbols"
 	"nines/model"
 )
 
 // Apply returns text with the edits applied. If edits overlap, only the first is applied. It sorts edits by position.
 func Apply(text []byte, edits []model.Edit) []byte {
-	slices.SortStableFunc(edits, func(a, b model.Edit) int { return comparePos(a.At, b.At) })
+	slices.SortStableFunc(edits, func(a, b model.Edit) int { return symbols.ComparePos(a.At, b.At) })
 	var out []byte
 	done := 0 // the offset up to which text has been copied or replaced
 	for _, e := range edits {
@@ -54,9 +55,9 @@ func (src *Source) verifyEdits(list []model.Diagnostic, opts Options) []model.Di
 			continue
 		}
 		edits++
-		bytesLoaded += len(src.text)
-		overLimit := edits > maxEdits || bytesLoaded > max(maxVerifiedBytes, minVerifiedEdits*len(src.text))
-		if edit.At.File != src.name || overLimit || !src.editWorks(*edit, opts) {
+		bytesLoaded += len(src.main.Text)
+		overLimit := edits > maxEdits || bytesLoaded > max(maxVerifiedBytes, minVerifiedEdits*len(src.main.Text))
+		if edit.At.File != src.main.Name || overLimit || !src.editWorks(*edit, opts) {
 			*edit = model.Edit{}
 		}
 	}
@@ -65,17 +66,17 @@ func (src *Source) verifyEdits(list []model.Diagnostic, opts Options) []model.Di
 
 // editWorks loads the source with an edit applied, and reports whether no error starts in or right after the new text.
 func (src *Source) editWorks(edit model.Edit, opts Options) bool {
-	changed := Apply(src.text, []model.Edit{edit})
-	from := diag.ByteOffset(src.text, edit.At.Line, edit.At.Column)
+	changed := Apply(src.main.Text, []model.Edit{edit})
+	from := diag.ByteOffset(src.main.Text, edit.At.Line, edit.At.Column)
 	to := from + len(edit.Text)
 	// Extend the range to the start of the next word.
 	for to < len(changed) && changed[to] == ' ' {
 		to++
 	}
-	_, remaining := Load(src.name, changed, opts)
+	_, remaining := Load(src.main.Name, changed, opts)
 	return !slices.ContainsFunc(remaining, func(d model.Diagnostic) bool {
 		// Only errors with a position in this file count.
-		if !diag.IsErrorCode(d.Code) || d.Pos.File != src.name || d.Pos.Line == 0 {
+		if !diag.IsErrorCode(d.Code) || d.Pos.File != src.main.Name || d.Pos.Line == 0 {
 			return false
 		}
 		at := diag.ByteOffset(changed, d.Pos.Line, d.Pos.Column)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/dsl/internal/declare"
 	"nines/dsl/internal/diag"
 	"nines/model"
 	"nines/model/modeltest"
@@ -33,7 +34,7 @@ func pastings(src string, d model.Diagnostic, snippet string) (texts []string) {
 	starts, ends := []int{from}, []int{to}
 	words := modelWord.FindAllStringIndex(line, -1)
 	// A keyword or an unknown word can be replaced, but a declared name or a number must be repeated.
-	declared := declarationPattern().FindAllStringSubmatch(src, -1)
+	declared := declare.DeclarationPattern().FindAllStringSubmatch(src, -1)
 	canReplace := func(word string) bool {
 		isDeclared := slices.ContainsFunc(declared, func(match []string) bool { return match[1] == word })
 		isValue := isDeclared || strings.ContainsAny(word, "0123456789{}")

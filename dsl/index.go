@@ -1,13 +1,12 @@
 package dsl
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
 
-	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/rewrite"
+	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -15,11 +14,11 @@ import (
 // An Index maps the names in a model file, and in the files that it uses, to their declarations and references. It is
 // meant for editors, and covers the statements that parse even if the file has errors.
 type Index struct {
-	open       func(from, name string) (File, error)
-	files      map[string]*namespace  // by file name
-	leadingUse map[string]syntax.Span // by file name: the `use` in the main file through which the file is reached
-	directUses map[syntax.Span]string // by the quoted path of each `use` in the main file: the name of that file
-	names      map[*symbol]*Name
+	open       symbols.Opener
+	files      map[string]*symbols.Namespace // by file name
+	leadingUse map[string]syntax.Span        // by file name: the `use` in the main file through which the file is reached
+	directUses map[syntax.Span]string        // by the quoted path of each `use` in the main file: the name of that file
+	names      map[*symbols.Symbol]*Name
 	mentions   map[string][]mention // by file name, sorted by position
 }
 
@@ -30,14 +29,14 @@ type Name struct {
 	Full   string      // the name in results, without indexes, such as "region.shop"
 	Places []model.Pos // the declaration, followed by the references in order
 
-	symbol *symbol
+	symbol *symbols.Symbol
 }
 
 // String returns the declaration as `nines fmt` writes it, without its comments.
-func (n *Name) String() string { return syntax.Text(n.symbol.decl) }
+func (n *Name) String() string { return syntax.Text(n.symbol.Decl) }
 
 // Extent returns the position of the whole declaration.
-func (n *Name) Extent() model.Pos { return n.symbol.decl.Extent().ModelPos() }
+func (n *Name) Extent() model.Pos { return n.symbol.Decl.Extent().ModelPos() }
 
 // A mention is one occurrence of a name in a file.
 type mention struct {
@@ -48,59 +47,54 @@ type mention struct {
 // Index builds an index of the names in src. It reads used files with open, which works like Options.Open.
 func (src *Source) Index(open func(from, name string) (File, error)) *Index {
 	x := &Index{
-		open:       open,
-		files:      map[string]*namespace{},
+		open:       asOpener(open),
+		files:      map[string]*symbols.Namespace{},
 		leadingUse: map[string]syntax.Span{},
 		directUses: map[syntax.Span]string{},
-		names:      map[*symbol]*Name{},
+		names:      map[*symbols.Symbol]*Name{},
 		mentions:   map[string][]mention{},
 	}
-	x.addFile(src, "")
+	x.addFile(src.main, "")
 	for _, file := range x.files {
-		x.addReferences(file, file.source.file.Statements)
+		x.addReferences(file, file.Source.File.Statements)
 	}
 	for _, list := range x.mentions {
-		slices.SortFunc(list, func(a, b mention) int { return comparePos(a.at, b.at) })
+		slices.SortFunc(list, func(a, b mention) int { return symbols.ComparePos(a.at, b.at) })
 	}
 	for _, n := range x.names {
-		slices.SortFunc(n.Places[1:], comparePos) // the declaration stays first
+		slices.SortFunc(n.Places[1:], symbols.ComparePos) // the declaration stays first
 	}
 	return x
 }
 
-// comparePos orders positions by file, line and column.
-func comparePos(a, b model.Pos) int {
-	return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
-}
-
 // addFile returns the namespace of a file. The first call for a file declares its names, with prefix before their full
 // names.
-func (x *Index) addFile(src *Source, prefix string) *namespace {
-	if x.files[src.name] == nil {
-		s := &namespace{source: src, prefix: prefix}
-		x.files[src.name] = s
-		x.declare(s, src.file.Statements)
+func (x *Index) addFile(src *symbols.SourceFile, prefix string) *symbols.Namespace {
+	if x.files[src.Name] == nil {
+		s := &symbols.Namespace{Source: src, Prefix: prefix}
+		x.files[src.Name] = s
+		x.declare(s, src.File.Statements)
 	}
-	return x.files[src.name]
+	return x.files[src.Name]
 }
 
 // addSymbol declares a name in the namespace s, records the declaration as its first mention, and returns its symbol.
 // If the name is declared twice, lookups still find the first declaration.
-func (x *Index) addSymbol(s *namespace, keyword string, name *syntax.Name, statement syntax.Statement) *symbol {
-	sym := &symbol{kind: kind(keyword), name: name, decl: statement, space: s, fullName: s.prefix + name.Text}
-	if _, twice := s.names[name.Text]; !twice {
-		s.names[name.Text] = len(s.symbols)
+func (x *Index) addSymbol(s *symbols.Namespace, keyword string, name *syntax.Name, statement syntax.Statement) *symbols.Symbol {
+	sym := &symbols.Symbol{Kind: symbols.Kind(keyword), Name: name, Decl: statement, Space: s, FullName: s.Prefix + name.Text}
+	if _, twice := s.Names[name.Text]; !twice {
+		s.Names[name.Text] = len(s.Symbols)
 	}
-	s.symbols = append(s.symbols, sym)
-	x.names[sym] = &Name{Kind: keyword, Text: name.Text, Full: sym.fullName, symbol: sym}
+	s.Symbols = append(s.Symbols, sym)
+	x.names[sym] = &Name{Kind: keyword, Text: name.Text, Full: sym.FullName, symbol: sym}
 	x.addMention(sym, name.Span)
 	return sym
 }
 
 // declare adds the names that statements declare to s. It recurses into domains and used files, with one namespace
 // for each, even for an array.
-func (x *Index) declare(s *namespace, statements []syntax.Statement) {
-	s.names = map[string]int{}
+func (x *Index) declare(s *symbols.Namespace, statements []syntax.Statement) {
+	s.Names = map[string]int{}
 	for _, statement := range rewrite.LiftDeclarations(statements) {
 		keyword, name := syntax.Declares(statement)
 		if name == nil {
@@ -115,8 +109,8 @@ func (x *Index) declare(s *namespace, statements []syntax.Statement) {
 					x.addSymbol(s, keyword, name, statement)
 				}
 			} else {
-				inner := &namespace{parent: s, owner: sym, prefix: sym.fullName + "."}
-				sym.contents = []*namespace{inner}
+				inner := &symbols.Namespace{Parent: s, Owner: sym, Prefix: sym.FullName + "."}
+				sym.Contents = []*symbols.Namespace{inner}
 				x.declare(inner, d.Inside)
 			}
 		case *syntax.Use:
@@ -127,30 +121,30 @@ func (x *Index) declare(s *namespace, statements []syntax.Statement) {
 
 // addUsedFile indexes the file that a `use` statement names, and stores its namespace in sym.contents. sym is the
 // symbol of the statement. addUsedFile does nothing if the file is not a .nines file or cannot be opened.
-func (x *Index) addUsedFile(sym *symbol, use *syntax.Use) {
-	if !strings.HasSuffix(use.File.Value(), modelExtension) {
+func (x *Index) addUsedFile(sym *symbols.Symbol, use *syntax.Use) {
+	if !strings.HasSuffix(use.File.Value(), symbols.ModelExtension) {
 		return
 	}
-	from := sym.space.file().source
-	used, err := from.openUsed(use.File.Value(), x.open)
+	from := sym.Space.File().Source
+	used, err := from.OpenUsed(use.File.Value(), x.open)
 	if err != nil {
 		return
 	}
 	// If from is itself a used file, the new file is reached through the same `use` of the main file.
-	via, indirect := x.leadingUse[from.name]
+	via, indirect := x.leadingUse[from.Name]
 	if !indirect {
 		via = use.File.Span
-		x.directUses[via] = used.name
+		x.directUses[via] = used.Name
 	}
-	if x.files[used.name] == nil {
-		x.leadingUse[used.name] = via
+	if x.files[used.Name] == nil {
+		x.leadingUse[used.Name] = via
 	}
-	sym.contents = []*namespace{x.addFile(used, sym.fullName+".")}
+	sym.Contents = []*symbols.Namespace{x.addFile(used, sym.FullName+".")}
 }
 
 // addMention records that the name of sym appears at the given span, both in its Places and in the mentions of the
 // file. It skips a second mention at the position of the declaration.
-func (x *Index) addMention(sym *symbol, at syntax.Span) {
+func (x *Index) addMention(sym *symbols.Symbol, at syntax.Span) {
 	name := x.names[sym]
 	place := at.ModelPos()
 	if len(name.Places) > 0 && name.Places[0] == place {
@@ -161,7 +155,7 @@ func (x *Index) addMention(sym *symbol, at syntax.Span) {
 }
 
 // addReferences records a mention for each reference in statements, which belong to s, and in their domains.
-func (x *Index) addReferences(s *namespace, statements []syntax.Statement) {
+func (x *Index) addReferences(s *symbols.Namespace, statements []syntax.Statement) {
 	for _, statement := range statements {
 		if use, ok := statement.(*syntax.Use); ok {
 			x.addSettings(s, use)
@@ -175,20 +169,20 @@ func (x *Index) addReferences(s *namespace, statements []syntax.Statement) {
 			x.addPath(s, name.Ref().Path)
 		}
 	}
-	for _, sym := range s.symbols {
-		if d, ok := sym.decl.(*syntax.Component); ok && d.Inside != nil {
-			x.addReferences(sym.contents[0], d.Inside)
+	for _, sym := range s.Symbols {
+		if d, ok := sym.Decl.(*syntax.Component); ok && d.Inside != nil {
+			x.addReferences(sym.Contents[0], d.Inside)
 		}
 	}
 }
 
 // addSettings records the references in the settings of a `use` statement in s. In a setting such as `size = n`, the
 // param size is declared in the used file, but the value n is looked up in s.
-func (x *Index) addSettings(s *namespace, use *syntax.Use) {
+func (x *Index) addSettings(s *symbols.Namespace, use *syntax.Use) {
 	for _, setting := range use.Settings {
-		sym := s.symbols[s.names[use.Name.Text]]
-		if isIndexed := len(sym.contents) > 0; isIndexed {
-			usedFile := sym.contents[0]
+		sym := s.Symbols[s.Names[use.Name.Text]]
+		if isIndexed := len(sym.Contents) > 0; isIndexed {
+			usedFile := sym.Contents[0]
 			x.addPathsIn(usedFile, setting.Param)
 		}
 		x.addPathsIn(s, setting.Value)
@@ -196,7 +190,7 @@ func (x *Index) addSettings(s *namespace, use *syntax.Use) {
 }
 
 // addPathsIn calls addPath for each reference in node, with names resolved from s.
-func (x *Index) addPathsIn(s *namespace, node syntax.Node) {
+func (x *Index) addPathsIn(s *symbols.Namespace, node syntax.Node) {
 	syntax.References(node, func(path []syntax.Segment) { x.addPath(s, path) })
 }
 
@@ -214,12 +208,12 @@ func subjectOfShortSLO(statement syntax.Statement) *syntax.Name {
 }
 
 // addPath records a mention for each name in a dotted path that can be resolved from s.
-func (x *Index) addPath(s *namespace, path []syntax.Segment) {
-	found := s.follow(path)
+func (x *Index) addPath(s *symbols.Namespace, path []syntax.Segment) {
+	found := s.Follow(path)
 	if n := len(found); 0 < n && n < len(path) {
 		// Only the first n names are declarations. The next may be a replicated component, like the pod in `web.pod`.
-		templates := found[n-1].replicatedComponents()
-		i := slices.IndexFunc(templates, func(sym *symbol) bool { return sym.name.Text == path[n].Text })
+		templates := found[n-1].ReplicatedComponents()
+		i := slices.IndexFunc(templates, func(sym *symbols.Symbol) bool { return sym.Name.Text == path[n].Text })
 		if i >= 0 {
 			found = append(found, templates[i])
 		}
@@ -233,25 +227,13 @@ func (x *Index) addPath(s *namespace, path []syntax.Segment) {
 	}
 }
 
-// replicatedComponents returns the components that the declaration of s replicates: the P of each `P x n`.
-func (s *symbol) replicatedComponents() (list []*symbol) {
-	syntax.Structures(s.decl, func(e syntax.Expr) {
-		if m, ok := e.(*syntax.Members); ok && m.Size != nil {
-			if sym := s.space.lookupExact(m.Part.Path); sym != nil {
-				list = append(list, sym)
-			}
-		}
-	})
-	return list
-}
-
 // At returns the name at a position in a file, and the extent of that occurrence. The position may be inside the name
 // or directly after it. At returns nil if there is no name there.
 func (x *Index) At(file string, line, column int) (*Name, model.Pos) {
 	list := x.mentions[file]
 	// Find the first mention that starts after the position. The one before it may contain the position.
 	next := model.Pos{File: file, Line: line, Column: column + 1}
-	i, _ := slices.BinarySearchFunc(list, next, func(m mention, at model.Pos) int { return comparePos(m.at, at) })
+	i, _ := slices.BinarySearchFunc(list, next, func(m mention, at model.Pos) int { return symbols.ComparePos(m.at, at) })
 	if i > 0 {
 		if m := list[i-1]; m.at.Line == line && column <= m.at.EndColumn {
 			return m.name, m.at
@@ -263,7 +245,7 @@ func (x *Index) At(file string, line, column int) (*Name, model.Pos) {
 // Text returns the contents of an indexed file, or "" if the file is not in the index.
 func (x *Index) Text(file string) string {
 	if s := x.files[file]; s != nil {
-		return string(s.source.text)
+		return string(s.Source.Text)
 	}
 	return ""
 }
@@ -286,7 +268,7 @@ func (x *Index) Opened(file string, line, column int) string {
 // Broken returns the name of an indexed file that has syntax errors, or "" if there is none.
 func (x *Index) Broken() string {
 	for _, name := range slices.Sorted(maps.Keys(x.files)) {
-		if len(x.files[name].source.errs) > 0 {
+		if len(x.files[name].Source.Errs) > 0 {
 			return name
 		}
 	}
@@ -309,14 +291,14 @@ func (x *Index) Taken(name *Name, text string) *Name {
 func (x *Index) Declared(file string, in *Name) []*Name {
 	s := x.files[file]
 	if in != nil {
-		if len(in.symbol.contents) == 0 {
+		if len(in.symbol.Contents) == 0 {
 			return nil
 		}
-		s = in.symbol.contents[0]
+		s = in.symbol.Contents[0]
 	}
 	var names []*Name
 	if s != nil {
-		for _, sym := range s.symbols {
+		for _, sym := range s.Symbols {
 			names = append(names, x.names[sym])
 		}
 	}
@@ -330,11 +312,11 @@ func (x *Index) Visible(file string, line, column int, path ...string) []*Name {
 	if s == nil {
 		return nil
 	}
-	s = s.innermostAt(model.Pos{File: file, Line: line, Column: column})
+	s = s.InnermostAt(model.Pos{File: file, Line: line, Column: column})
 	var names []*Name
 	if len(path) == 0 {
-		for ; s != nil; s = s.parent {
-			for _, sym := range s.symbols {
+		for ; s != nil; s = s.Parent {
+			for _, sym := range s.Symbols {
 				names = append(names, x.names[sym])
 			}
 		}
@@ -344,30 +326,15 @@ func (x *Index) Visible(file string, line, column int, path ...string) []*Name {
 	for i, text := range path {
 		segments[i].Text = text
 	}
-	sym := s.lookupExact(segments)
+	sym := s.LookupExact(segments)
 	if sym == nil {
 		return nil
 	}
-	if len(sym.contents) > 0 {
+	if len(sym.Contents) > 0 {
 		return x.Declared("", x.names[sym]) // the file is not needed for the names inside sym
 	}
-	for _, template := range sym.replicatedComponents() {
+	for _, template := range sym.ReplicatedComponents() {
 		names = append(names, x.names[template])
 	}
 	return names
-}
-
-// innermostAt returns the namespace of the innermost domain in s whose declaration contains pos, or s if there is none.
-func (s *namespace) innermostAt(pos model.Pos) *namespace {
-	for _, sym := range slices.Backward(s.symbols) {
-		if !inspect.IsComponent(sym.decl) || len(sym.contents) == 0 {
-			continue
-		}
-		start := sym.decl.Extent().ModelPos()
-		end := model.Pos{File: pos.File, Line: start.EndLine, Column: start.EndColumn}
-		if comparePos(start, pos) < 0 && comparePos(pos, end) < 0 {
-			return sym.contents[0].innermostAt(pos)
-		}
-	}
-	return s
 }

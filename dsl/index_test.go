@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/dsl/internal/symbols"
 	"nines/model"
 )
 
@@ -68,7 +69,7 @@ func TestIndex(t *testing.T) {
 			text string
 		}
 		var changes []change
-		byPosition := func(a, b *Name) int { return comparePos(a.Places[0], b.Places[0]) }
+		byPosition := func(a, b *Name) int { return symbols.ComparePos(a.Places[0], b.Places[0]) }
 		for i, n := range slices.SortedFunc(maps.Values(index.names), byPosition) {
 			for _, at := range n.Places {
 				if found, _ := index.At(at.File, at.Line, at.Column); found != n {
@@ -78,7 +79,7 @@ func TestIndex(t *testing.T) {
 			}
 		}
 		// Apply the changes from the end, so that the positions of the others stay valid.
-		slices.SortFunc(changes, func(a, b change) int { return comparePos(b.at, a.at) })
+		slices.SortFunc(changes, func(a, b change) int { return symbols.ComparePos(b.at, a.at) })
 		renamed := map[string][]string{
 			file:             strings.Split(text, "\n"),
 			"payments.nines": strings.Split(payments, "\n"),

@@ -103,7 +103,7 @@ func markCore(t *testing.T, index string) string {
 		word      = regexp.MustCompile(`\w+`)
 		comment   = regexp.MustCompile(`#.*`)
 	)
-	page := readFile(t, "../cmd/language.md")
+	page := readFile(t, "../cmd/internal/commands/help/language.md")
 	first := word.FindAllString(strings.Join(firstCell.FindAllString(page, -1), " "), -1)
 	if len(first) != 12 {
 		t.Errorf("the core page promises a dozen words, but its table has %v", first)

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"testing"
 
+	"nines/dsl/internal/units"
 	"nines/model"
 	"nines/model/dist"
 )
@@ -100,7 +101,7 @@ func TestProbabilityPairs(t *testing.T) {
 func TestNines(t *testing.T) {
 	for text, want := range map[string]*big.Rat{"3.5": rat("1e-7"), "0.5": rat("0.1"), "100.5": rat("1e-201")} {
 		x, _ := new(big.Rat).SetString(text)
-		q := tenToMinus(x)
+		q := units.TenToMinus(x)
 		off := new(big.Rat).Quo(q.Mul(q, q), want)
 		off.Sub(off, big.NewRat(1, 1))
 		if f, _ := off.Float64(); math.Abs(f) > 1e-80 {

@@ -8,6 +8,8 @@ import (
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/rewrite"
+	"nines/dsl/internal/symbols"
+	"nines/dsl/internal/units"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -29,7 +31,10 @@ func (src *Source) LoadWithRequirementsOf(earlier *Source, earlierOpts, opts Opt
 	var problems []model.Diagnostic
 	for {
 		b := newBuilder(src, opts)
-		b.restated = restated
+		b.Earlier = restated.eval
+		b.declare.Restate = func(statements []syntax.Statement, usedAs string) []syntax.Statement {
+			return restated.replaceRequirements(statements, old.declare.BeforeCopies[usedAs])
+		}
 		for _, file := range old.FilesInReadOrder() {
 			b.Include(file)
 		}
@@ -47,7 +52,7 @@ func (src *Source) LoadWithRequirementsOf(earlier *Source, earlierOpts, opts Opt
 			}
 		}
 		if !b.HasErrors() {
-			return b.sys, problems
+			return b.Sys, problems
 		}
 		if len(restated.rejected) == rejectedBefore {
 			return nil, problems
@@ -58,15 +63,15 @@ func (src *Source) LoadWithRequirementsOf(earlier *Source, earlierOpts, opts Opt
 // A restatement holds the earlier version whose requirements a builder reads.
 type restatement struct {
 	old      *builder
-	spaces   map[string]*namespace // of old, by prefix; a prefix without indexes gives the first copy
-	rejected map[model.Pos]bool    // the requirements to leave out
+	spaces   map[string]*symbols.Namespace // of old, by prefix; a prefix without indexes gives the first copy
+	rejected map[model.Pos]bool            // the requirements to leave out
 }
 
 func newRestatement(old *builder) *restatement {
-	r := &restatement{old: old, spaces: map[string]*namespace{}, rejected: map[model.Pos]bool{}}
-	for _, s := range slices.Backward(old.statements) {
-		r.spaces[s.in.prefix] = s.in
-		r.spaces[model.Unindexed(s.in.prefix)] = s.in
+	r := &restatement{old: old, spaces: map[string]*symbols.Namespace{}, rejected: map[model.Pos]bool{}}
+	for _, s := range slices.Backward(old.Statements) {
+		r.spaces[s.In.Prefix] = s.In
+		r.spaces[model.Unindexed(s.In.Prefix)] = s.In
 	}
 	return r
 }
@@ -101,11 +106,11 @@ func (r *restatement) withSubject(q *syntax.Require) *syntax.Require {
 	if q.Subject != nil || inspect.OmitsMeasure(q) {
 		return q
 	}
-	for _, compiled := range r.old.sys.Requirements {
+	for _, compiled := range r.old.Sys.Requirements {
 		if compiled.Pos != r.old.Pos(q.Span) {
 			continue
 		}
-		fullName := model.ParseName(r.old.sys.Targets[compiled.Target].Name).Declared
+		fullName := model.ParseName(r.old.Sys.Targets[compiled.Target].Name).Declared
 		name := &syntax.Name{Span: q.Span, Text: fullName[strings.LastIndexByte(fullName, '.')+1:]}
 		named := *q
 		named.Subject = name.Ref()
@@ -115,19 +120,7 @@ func (r *restatement) withSubject(q *syntax.Require) *syntax.Require {
 }
 
 // eval returns the value that q had in the earlier version of the namespace in.
-func (r *restatement) eval(q syntax.Quantity, in *namespace) quantity {
-	r.old.here = cmp.Or(r.spaces[in.prefix], r.spaces[model.Unindexed(in.prefix)], r.old.root)
-	return r.old.eval(q)
-}
-
-// withoutLostExceptions returns s without the names after `except` that the model no longer has.
-func (b *builder) withoutLostExceptions(s *syntax.Survives) *syntax.Survives {
-	kept := *s
-	kept.Except = nil
-	for _, ref := range s.Except {
-		if b.Succeeds(func() { b.partsOf(ref) }) {
-			kept.Except = append(kept.Except, ref)
-		}
-	}
-	return &kept
+func (r *restatement) eval(q syntax.Quantity, in *symbols.Namespace) units.Quantity {
+	r.old.Here = cmp.Or(r.spaces[in.Prefix], r.spaces[model.Unindexed(in.Prefix)], r.old.Root)
+	return r.old.Eval(q)
 }

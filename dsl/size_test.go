@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
 	"nines/model/modeltest"
 )
@@ -88,14 +89,14 @@ func TestPartsAreCountedFirst(t *testing.T) {
 	} {
 		src := Parse("model", []byte(text))
 		b := newBuilder(src, Options{})
-		b.declareAll(b.root, b.desugar(src.file, ""), nil)
-		b.classifyComponents()
-		b.checkSize()
-		if b.refused != isRefused {
-			t.Errorf("%s: refused is %v", text, b.refused)
+		b.declare.DeclareAll(b.Root, b.declare.Desugar(src.main.File, ""), nil)
+		b.declare.ClassifyComponents()
+		b.declare.CheckSize()
+		if b.declare.Refused != isRefused {
+			t.Errorf("%s: refused is %v", text, b.declare.Refused)
 		}
-		if b = newBuilder(src, Options{}); isRefused && (!b.compile(Options{}) || len(b.sys.Parts) > 0 || !b.HasErrors()) {
-			t.Errorf("%s: %d parts were created, and errors are %v", text, len(b.sys.Parts), b.HasErrors())
+		if b = newBuilder(src, Options{}); isRefused && (!b.compile(Options{}) || len(b.Sys.Parts) > 0 || !b.HasErrors()) {
+			t.Errorf("%s: %d parts were created, and errors are %v", text, len(b.Sys.Parts), b.HasErrors())
 		}
 	}
 }
@@ -107,9 +108,9 @@ func TestCountedLimits(t *testing.T) {
 		count func(b *builder, n int) bool
 	}{
 		"statements": {300_000, func(b *builder, n int) bool {
-			return b.countCopiedStatements(&symbol{name: &syntax.Name{}}, n, 0)
+			return b.declare.CountCopiedStatements(&symbols.Symbol{Name: &syntax.Name{}}, n, 0)
 		}},
-		"references": {10_000_000, func(b *builder, n int) bool { return b.countListItems(n, &syntax.String{}) }},
+		"references": {10_000_000, func(b *builder, n int) bool { return b.CountListItems(n, &syntax.String{}) }},
 	} {
 		b := newBuilder(Parse("model", nil), Options{})
 		if !test.count(b, test.limit) || b.HasErrors() || test.count(b, 1) || !b.HasErrors() {

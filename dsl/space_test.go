@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"nines/dsl/internal/symbols"
 	"nines/model"
 	"nines/model/dist"
 	"nines/model/modeltest"
@@ -45,7 +46,7 @@ func TestUse(t *testing.T) {
 			t.Fatal(err)
 		}
 		opts := Options{Open: func(_, name string) (File, error) {
-			if strings.HasSuffix(name, modelExtension) {
+			if strings.HasSuffix(name, symbols.ModelExtension) {
 				return File{Name: file, Text: text}, nil
 			}
 			return File{Name: name, Text: []byte("1h\n2h\n")}, nil

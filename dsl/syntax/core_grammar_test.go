@@ -31,7 +31,7 @@ func TestCoreGrammarIsParsed(t *testing.T) {
 // malformed models as the parser does.
 func TestCoreGrammarCoversGuide(t *testing.T) {
 	g := readCoreGrammar(t)
-	for _, block := range findInPage(t, "../../cmd/language.md", "(?s)```nines.*?\n(.*?)```") {
+	for _, block := range findInPage(t, "../../cmd/internal/commands/help/language.md", "(?s)```nines.*?\n(.*?)```") {
 		if !g.derives(block[1]) {
 			t.Errorf("the grammar does not cover\n%s", block[1])
 		}

@@ -8,7 +8,8 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/analyze/gate"
-	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/checks"
+	"nines/cmd/internal/output/report/diffs"
 	"nines/cmd/internal/words/safe"
 	"nines/dsl"
 	"nines/model"
@@ -16,13 +17,13 @@ import (
 
 // Diff returns the report on c, the comparison of two versions of a model. written holds the statements of the old
 // version, before it took the names of the new one. before is nil if the model is new.
-func Diff(before, after *analyze.Version, c *analyze.VersionComparison, written []dsl.Declaration) *report.Diff {
-	was := &report.Check{}
+func Diff(before, after *analyze.Version, c *analyze.VersionComparison, written []dsl.Declaration) *diffs.Diff {
+	was := &checks.Check{}
 	was.System = c.Before.System
 	if before != nil {
 		was = newSide(before)
 	}
-	d := report.NewDiff(was, newSide(after), changedStatements(written, after.Declarations()), &c.Changes)
+	d := diffs.NewDiff(was, newSide(after), changedStatements(written, after.Declarations()), &c.Changes)
 	d.Diagnostics = c.Notes
 	d.Skipped = after.Skipped
 	for _, change := range c.Ranges {
@@ -32,7 +33,7 @@ func Diff(before, after *analyze.Version, c *analyze.VersionComparison, written 
 }
 
 // AddFindings adds the outcomes of the conditions of --fail-if to d.
-func AddFindings(d *report.Diff, findings []gate.Finding) {
+func AddFindings(d *diffs.Diff, findings []gate.Finding) {
 	for _, f := range findings {
 		d.Conditions = append(d.Conditions, f.Text)
 		switch text := safe.Text(f.String()); {
@@ -47,8 +48,8 @@ func AddFindings(d *report.Diff, findings []gate.Finding) {
 }
 
 // newSide returns the report on one version of a model.
-func newSide(v *analyze.Version) *report.Check {
-	s := &report.Check{}
+func newSide(v *analyze.Version) *checks.Check {
+	s := &checks.Check{}
 	s.Report = newReport("diff", v.Model)
 	s.Diagnostics = v.Diagnostics
 	setDecision(s, v.Decision)
@@ -63,8 +64,8 @@ func newSide(v *analyze.Version) *report.Check {
 
 // changedStatements lists the statements that were added or changed, in their new order, followed by those that were
 // removed. Each has its differing lines. Statements are paired by statementKey, so moving one is not a change.
-func changedStatements(before, after []dsl.Declaration) []report.Change {
-	var changes []report.Change
+func changedStatements(before, after []dsl.Declaration) []diffs.Change {
+	var changes []diffs.Change
 	unmatched := map[string][]dsl.Declaration{} // the old statements that no new one has been paired with
 	for _, d := range before {
 		key := statementKey(d)
@@ -95,8 +96,8 @@ func changedStatements(before, after []dsl.Declaration) []report.Change {
 const noText = ""
 
 // newChange describes a change to statement d. how is "added", "changed" or "removed".
-func newChange(d dsl.Declaration, how string, lines []string) report.Change {
-	return report.Change{Kind: d.Kind, Name: d.Name, How: how, Lines: lines}
+func newChange(d dsl.Declaration, how string, lines []string) diffs.Change {
+	return diffs.Change{Kind: d.Kind, Name: d.Name, How: how, Lines: lines}
 }
 
 // statementKey identifies a statement across versions: by its kind and name, or by its text if it has no name. The

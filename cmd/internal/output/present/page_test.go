@@ -9,7 +9,7 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
-	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/webpage"
 	"nines/model/modeltest"
 )
 
@@ -56,7 +56,7 @@ func TestPageNotesOpenScenario(t *testing.T) {
 	}
 }
 
-func pageOf(t *testing.T, ctx context.Context, text string, workers int) *report.Page {
+func pageOf(t *testing.T, ctx context.Context, text string, workers int) *webpage.Page {
 	t.Helper()
 	m, err := load.NewFiles(strings.NewReader(text)).Open(ctx, []string{load.Stdin}, compiled.Variant{})
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/explained"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
@@ -365,7 +366,7 @@ func (p *plot) drawCauses(ctx context.Context) (chart.Picture, error) {
 		}
 	}
 	if byImportance {
-		return plots.Importance(p.designs(), p.Importance, report.ImportanceValue(p.Importance)), nil
+		return plots.Importance(p.designs(), p.Importance, explained.ImportanceValue(p.Importance)), nil
 	}
 	switch {
 	case len(p.variants) == 1:

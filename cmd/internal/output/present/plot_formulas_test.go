@@ -10,7 +10,7 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/chart"
-	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/explained"
 	"nines/model/modeltest"
 )
 
@@ -206,7 +206,7 @@ func TestChartsAgainstFormulas(t *testing.T) {
 // Every importance measure has a subtitle of its own.
 func TestImportanceSubtitles(t *testing.T) {
 	p := newPlotted(t, randomFormulaDesign(0).text(), "s")
-	for _, p.opts.Importance = range report.ImportanceMeasures() {
+	for _, p.opts.Importance = range explained.ImportanceMeasures() {
 		if p.draw(importanceKind).(*chart.Table).Below == "" {
 			t.Errorf("%s has no subtitle", p.opts.Importance)
 		}

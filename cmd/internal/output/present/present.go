@@ -10,6 +10,9 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/checks"
+	"nines/cmd/internal/output/report/explained"
+	"nines/cmd/internal/output/report/plans"
 	"nines/model"
 )
 
@@ -113,7 +116,7 @@ func Simulated(a *analyze.Analyzer, s *analyze.Simulated) *report.Report {
 
 // Check returns the report of the `check` command on one model, with its diagnostics, results and verdicts. If the
 // model could not be loaded, the report is on an empty system.
-func Check(m *compiled.Model, c *analyze.Check) report.Check {
+func Check(m *compiled.Model, c *analyze.Check) checks.Check {
 	sys := m.System
 	// Invalid is set if the model loaded but the solver cannot evaluate it. Other errors come from loading the
 	// model, so there may be no system.
@@ -121,14 +124,14 @@ func Check(m *compiled.Model, c *analyze.Check) report.Check {
 		sys = &model.System{}
 	}
 	// Wrong means that the model has errors. Sure means that the ranges of the params decided the verdicts (--sure).
-	r := report.Check{Report: newReportOn("check", m, sys), Wrong: c.HasErrors, Sure: c.BySure}
+	r := checks.Check{Report: newReportOn("check", m, sys), Wrong: c.HasErrors, Sure: c.BySure}
 	r.Diagnostics = c.Diagnostics
 	setDecision(&r, &c.Decision)
 	return r
 }
 
 // setDecision copies to r the verdicts of d, the results and the simulation behind them, and whether d is partial.
-func setDecision(r *report.Check, d *analyze.Decision) {
+func setDecision(r *checks.Check, d *analyze.Decision) {
 	r.Partial = d.Partial
 	setSimulation(&r.Report, d.Simulation)
 	r.SetResults(d.Results)
@@ -136,8 +139,8 @@ func setDecision(r *report.Check, d *analyze.Decision) {
 }
 
 // Explained returns the report of the `explain` command.
-func Explained(a *analyze.Analyzer, e *analyze.Explained) *report.Explained {
-	r := &report.Explained{Report: newReport("explain", a.Model)}
+func Explained(a *analyze.Analyzer, e *analyze.Explained) *explained.Explained {
+	r := &explained.Explained{Report: newReport("explain", a.Model)}
 	r.Selected = len(a.Targets) > 0
 	isSummary := e.Chosen != nil
 	r.Timed = isSummary && a.Timed() // only a summary changes when the user asks about a period
@@ -147,7 +150,7 @@ func Explained(a *analyze.Analyzer, e *analyze.Explained) *report.Explained {
 }
 
 // setExplanations records in r the explanations of e and their results. seed is that of their simulations.
-func setExplanations(r *report.Explained, e *analyze.Explained, seed uint64) {
+func setExplanations(r *explained.Explained, e *analyze.Explained, seed uint64) {
 	r.Explanations = e.Explanations
 	r.Helpers = e.Helpers // services that are only dependencies, and so are not explained
 	r.Verdicts = e.Verdicts
@@ -159,8 +162,8 @@ func setExplanations(r *report.Explained, e *analyze.Explained, seed uint64) {
 }
 
 // Improved returns the report of the `improve` command.
-func Improved(a *analyze.Analyzer, improved *analyze.Improved) *report.Improved {
-	r := &report.Improved{Report: newReport("improve", a.Model), Plans: improved.Plans}
+func Improved(a *analyze.Analyzer, improved *analyze.Improved) *plans.Improved {
+	r := &plans.Improved{Report: newReport("improve", a.Model), Plans: improved.Plans}
 	r.Selected = len(a.Targets) > 0
 	r.Diagnostics = slices.Concat(a.Diagnostics, improved.Notes)
 	return r

@@ -12,6 +12,7 @@ import (
 	"nines/cmd/internal/analyze/replay"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/events"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
@@ -22,8 +23,8 @@ import (
 //
 // The report's diagnostics are, in this order, the model's errors and warnings, inputProblems, and the notes of the
 // replay. inputProblems holds the diagnostics from reading the input tables.
-func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, inputProblems []model.Diagnostic) *report.Replay {
-	out := report.NewReplay(report.NewInput(a.Name(), a.Variant.Scenario, a.Variant.Set, a.System), a.System)
+func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, inputProblems []model.Diagnostic) *events.Replay {
+	out := events.NewReplay(report.NewInput(a.Name(), a.Variant.Scenario, a.Variant.Set, a.System), a.System)
 	out.Seed = &seed
 	out.Runs = r.Runs
 	out.From = r.From
@@ -39,21 +40,21 @@ func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, inputProblems []
 	relevant := slices.DeleteFunc(slices.Clone(a.Diagnostics), isIrrelevant)
 	out.Diagnostics = slices.Concat(relevant, inputProblems, r.Notes)
 
-	result := report.ReplayResult{
+	result := events.ReplayResult{
 		Name:        r.Target.Name,
 		Kind:        r.Target.Kind,
-		Predicted:   report.ReplayPrediction{ReplayTotals: *replayTotals(&r.Predicted), Low: r.Low, High: r.High},
+		Predicted:   events.ReplayPrediction{ReplayTotals: *replayTotals(&r.Predicted), Low: r.Low, High: r.High},
 		Certain:     replayOutages(r.Certain),
 		Explained:   replayOutages(r.Explained),
 		Unexplained: replayOutages(r.Unexplained),
 		Unobserved:  replayOutages(r.Unobserved),
-		Diagnoses:   []report.ReplayDiagnosis{},
+		Diagnoses:   []events.ReplayDiagnosis{},
 	}
 	if r.Observed != nil {
 		result.Observed = replayTotals(r.Observed)
 	}
 	for _, d := range r.Diagnoses {
-		result.Diagnoses = append(result.Diagnoses, report.ReplayDiagnosis{
+		result.Diagnoses = append(result.Diagnoses, events.ReplayDiagnosis{
 			Kind:       d.Kind,
 			Components: append([]string{}, d.Components...), // never null in JSON
 			Mode:       d.Mode,
@@ -63,30 +64,30 @@ func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, inputProblems []
 			Help:       d.Help,
 		})
 	}
-	out.Results = []report.ReplayResult{result}
+	out.Results = []events.ReplayResult{result}
 	return out
 }
 
 // replayTotals converts the totals of a replay for a report.
-func replayTotals(t *replay.Totals) *report.ReplayTotals {
-	return &report.ReplayTotals{Unavailability: t.Unavailability, Downtime: t.Downtime, Outages: t.Outages}
+func replayTotals(t *replay.Totals) *events.ReplayTotals {
+	return &events.ReplayTotals{Unavailability: t.Unavailability, Downtime: t.Downtime, Outages: t.Outages}
 }
 
 // replayOutages converts the outages of a replay for a report. No list in the result is nil.
-func replayOutages(outages []replay.Outage) []report.ReplayOutage {
-	all := []report.ReplayOutage{}
+func replayOutages(outages []replay.Outage) []events.ReplayOutage {
+	all := []events.ReplayOutage{}
 	for _, o := range outages {
-		outage := report.ReplayOutage{
+		outage := events.ReplayOutage{
 			Start:         o.Start,
 			End:           o.End,
 			Downtime:      o.Downtime,
 			Predicted:     o.Predicted,
 			Matched:       o.Matched,
-			Faults:        []report.ReplayFault{},
+			Faults:        []events.ReplayFault{},
 			LeaderUnknown: o.LeaderUnknown,
 		}
 		for _, f := range o.Faults {
-			fault := report.ReplayFault{Component: f.Name, Mode: f.Mode, Start: f.Start, End: f.End}
+			fault := events.ReplayFault{Component: f.Name, Mode: f.Mode, Start: f.Start, End: f.End}
 			outage.Faults = append(outage.Faults, fault)
 		}
 		all = append(all, outage)

@@ -14,6 +14,7 @@ import (
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/sweeps"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
@@ -30,9 +31,9 @@ type SweptParam struct {
 
 // NewSweep returns a sweep without results. The sweep has one point for each combination of the params' values.
 // NewSweep returns an error if the model does not declare one of the params.
-func NewSweep(m *compiled.Model, params []SweptParam, measures []model.Measure) (*report.Sweep, error) {
+func NewSweep(m *compiled.Model, params []SweptParam, measures []model.Measure) (*sweeps.Sweep, error) {
 	r := newReport("sweep", m)
-	s := &report.Sweep{
+	s := &sweeps.Sweep{
 		Header:      r.Header,
 		Input:       r.Input,
 		Diagnostics: m.Diagnostics,
@@ -52,7 +53,7 @@ func NewSweep(m *compiled.Model, params []SweptParam, measures []model.Measure) 
 			hint := failure.DidYouMean(p.Name, declared)
 			return nil, failure.Invalid(hint, "The model has no param named `%s`.", p.Name)
 		}
-		s.Varied = append(s.Varied, report.Varied{
+		s.Varied = append(s.Varied, sweeps.Varied{
 			Name:    p.Name,
 			Written: p.Values,
 			Values:  make([]float64, len(p.Values)),
@@ -66,7 +67,7 @@ func NewSweep(m *compiled.Model, params []SweptParam, measures []model.Measure) 
 //
 // Solved values must match `nines eval` exactly, so EvaluateSweep solves the same targets as that command, even if it
 // shows fewer. The targets share one decision diagram, and a different selection could change the last digits.
-func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, params []SweptParam) error {
+func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *sweeps.Sweep, params []SweptParam) error {
 	q := analyze.Question{Targets: a.Targets, Measures: s.Measures}.LikeEval()
 	points := make([]*analyze.Analyzer, s.Size())
 	err := a.Parallel(ctx, s.Size(), func(ctx context.Context, i int) error {
@@ -133,7 +134,7 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *report.Sweep, pa
 		setAxis(&s.Varied[k], params[k].Log)
 	}
 	for _, m := range s.Measures {
-		if !slices.ContainsFunc(s.Points, func(p report.Point) bool { return hasMeasure(p.Results, m) }) {
+		if !slices.ContainsFunc(s.Points, func(p sweeps.Point) bool { return hasMeasure(p.Results, m) }) {
 			err := failure.NoValues("`%s` could not be calculated for any of the values.", m)
 			err.Diagnostics = notes
 			return err
@@ -180,7 +181,7 @@ func hasMeasure(results []report.Result, m model.Measure) bool {
 // setAxis sets v.Axis, the chart axis of a param, and v.Places, the positions of its values on that axis. Durations get
 // a time axis. Values with another common unit get an axis in that unit, and all other values an axis without a unit.
 // If log is set, the axis is logarithmic.
-func setAxis(v *report.Varied, log bool) {
+func setAxis(v *sweeps.Varied, log bool) {
 	v.Axis = chart.Axis{Label: v.Name, Log: log}
 	v.Places = v.Values
 	isNotDuration := func(text string) bool {

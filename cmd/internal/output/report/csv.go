@@ -10,30 +10,30 @@ import (
 	"nines/model"
 )
 
-// csv returns the report as CSV, with one row for each measure of each target (a service or system). Simulated
+// CSV returns the report as CSV, with one row for each measure of each target (a service or system). Simulated
 // distributions get more rows. Values are in base units, such as seconds, and unknown cells are empty.
-func (r *Report) csv() string {
+func (r *Report) CSV() string {
 	rows := [][]string{{
 		"name", "kind", "measure", "value", "unit", "method", "low", "high", "confidence", "at",
 		"complement", "complement_low", "complement_high", "bound",
 	}}
 	for _, res := range r.Results {
 		// One row for each measure that has a finite value. Only simulated values have a confidence level.
-		for _, v := range res.shownMeasures().where(value.finite).values() {
+		for _, v := range res.ShownMeasures().Where(MeasureValue.Finite).Values() {
 			confidenceCell := numberIf(v.Confidence, v.Confidence != 0)
-			rows = append(rows, res.csvRow(v, confidenceCell))
+			rows = append(rows, res.CsvRow(v, confidenceCell))
 		}
 		if res.Spread != nil { // the simulated distributions
 			rows = append(rows, r.spreadRows(&res)...)
 		}
 	}
-	return csvText(rows)
+	return CsvText(rows)
 }
 
-// csvRow returns the CSV cells for one value of the target. The extra cells are inserted after the bounds.
-func (t target) csvRow(v model.Value, extra ...string) []string {
+// CsvRow returns the CSV cells for one value of the target. The extra cells are inserted after the bounds.
+func (t Target) CsvRow(v model.Value, extra ...string) []string {
 	hasComplement := v.Measure.NearOne() // for a probability near 1, the useful digits are in 1 minus the value
-	row := []string{t.Name, t.Kind, string(v.Measure), number(v.Value), v.Measure.Unit(), string(v.Method)}
+	row := []string{t.Name, t.Kind, string(v.Measure), Number(v.Value), v.Measure.Unit(), string(v.Method)}
 	row = append(row, numberIf(v.Low, v.Bounded), numberIf(v.High, v.Bounded))
 	row = append(row, extra...)
 	return append(row,
@@ -44,9 +44,9 @@ func (t target) csvRow(v model.Value, extra ...string) []string {
 		string(quantity.SideOf(v))) // set if the value is only an upper or a lower bound
 }
 
-// csvText encodes rows as CSV, modifying them in place. It puts an apostrophe before any text that a spreadsheet would
+// CsvText encodes rows as CSV, modifying them in place. It puts an apostrophe before any text that a spreadsheet would
 // treat as a formula.
-func csvText(rows [][]string) string {
+func CsvText(rows [][]string) string {
 	for _, row := range rows {
 		for i, text := range row {
 			_, err := strconv.ParseFloat(text, 64)
@@ -62,15 +62,15 @@ func csvText(rows [][]string) string {
 	return b.String()
 }
 
-// number formats x with the fewest digits that represent it exactly.
-func number(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
+// Number formats x with the fewest digits that represent it exactly.
+func Number(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
 
 // finiteNumber formats x with the fewest digits that represent it exactly. It returns "" if x is infinite or NaN.
 func finiteNumber(x float64) string {
 	if !quantity.Finite(x) {
 		return ""
 	}
-	return number(x)
+	return Number(x)
 }
 
 // numberIf returns finiteNumber(x) if applies is true, and otherwise "".
@@ -94,9 +94,9 @@ func (r *Report) spreadRows(res *Result) [][]string {
 		unitless = "1" // a count or a share
 		noWindow = ""
 	)
-	out := estimateRows{target: res.target, simulation: r.Simulation}
+	out := estimateRows{target: res.Target, simulation: r.Simulation}
 	for _, w := range res.Spread.Windows {
-		window := number(w.Length)
+		window := Number(w.Length)
 		out.addStatistics("window_downtime", seconds, window, &w.Downtime)
 		out.addStatistics("window_outages", unitless, window, &w.Outages)
 		for _, l := range w.Limits { // Kept is the share of windows within the error budget
@@ -118,7 +118,7 @@ func (r *Report) spreadRows(res *Result) [][]string {
 
 // estimateRows collects CSV rows with the simulated estimates for one target.
 type estimateRows struct {
-	target     target
+	target     Target
 	simulation *Simulation
 	rows       [][]string
 }
@@ -128,7 +128,7 @@ func (r *estimateRows) add(measure, unit, at string, simulated estimate) {
 	e := simulated.toModel()
 	r.rows = append(r.rows, []string{
 		r.target.Name, r.target.Kind, measure, finiteNumber(e.Value), unit, string(model.Simulated),
-		finiteNumber(e.Low), finiteNumber(e.High), number(r.simulation.Confidence), at,
+		finiteNumber(e.Low), finiteNumber(e.High), Number(r.simulation.Confidence), at,
 		"", "", "", "", // no complement and no bound
 	})
 }

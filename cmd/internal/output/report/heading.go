@@ -8,28 +8,30 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
+	"nines/model"
 )
 
-// detail returns how the report writes its values. With --all, every range is kept.
-func (r *Report) detail() quantity.Detail { return detailOf(r.Complete && !r.onPage) }
+// Detail returns how the report writes its values. With --all, every range is kept.
+func (r *Report) Detail() quantity.Detail { return DetailOf(r.Complete && !r.OnPage) }
 
-// detailOf returns how an output writes its values. all is the flag --all.
-func detailOf(all bool) quantity.Detail {
+// DetailOf returns how an output writes its values. all is the flag --all.
+func DetailOf(all bool) quantity.Detail {
 	if all {
 		return quantity.Full
 	}
 	return quantity.Brief
 }
 
-// heading returns the phrases of the header for an output that shows the given values. Set approximate if the output
+// Heading returns the phrases of the header for an output that shows the given values. Set approximate if the output
 // also has an approximate number that is not in shown.
 //
 // The phrases name the input, and then say how exact the values are. They mention a mark, such as "≈" or "±", only if
 // it appears in the output. The legend is a sentence that explains confidence intervals, or "".
-func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []string, legend string) {
+func (r *Report) Heading(shown []summary.Shown, approximate bool) (phrases []string, legend string) {
 	a := summary.AccuracyOf(shown)
 	a.Approximate = a.Approximate || approximate
 	s := r.resultSimulation() // nil if all results come from the solver
@@ -48,36 +50,36 @@ func (r *Report) heading(shown []summary.Shown, approximate bool) (phrases []str
 	}
 	if r.isSummary() {
 		if len(a.Intervals) > 0 {
-			legend = intervalLegend(lowestConfidence(a.Intervals))
+			legend = IntervalLegend(lowestConfidence(a.Intervals))
 		}
-		return append(r.inputPhrases(), exactness), legend
+		return append(r.InputPhrases(), exactness), legend
 	}
 	if !onlySimulated {
 		if len(a.Simulated) == 0 {
-			return append(r.inputPhrases(), exactness), ""
+			return append(r.InputPhrases(), exactness), ""
 		}
 		level, runs := r.simulationFacts(a.Simulated[0])
 		if len(a.Intervals) > 0 {
-			return append(r.inputPhrases(), exactness), intervalLegend(lowestConfidence(a.Intervals)) + " (simulated, " + runs + ")"
+			return append(r.InputPhrases(), exactness), IntervalLegend(lowestConfidence(a.Intervals)) + " (simulated, " + runs + ")"
 		}
 		if a.Calculated {
-			return append(r.inputPhrases(), exactness, "partly simulated ("+level+" confidence, "+runs+")"), ""
+			return append(r.InputPhrases(), exactness, "partly simulated ("+level+" confidence, "+runs+")"), ""
 		}
-		return append(r.inputPhrases(), exactness, level+" confidence"), ""
+		return append(r.InputPhrases(), exactness, level+" confidence"), ""
 	}
-	runs := r.runsAndSeed(s)
+	runs := r.RunsAndSeed(s)
 	if a.Within == 0 {
-		return append(r.inputPhrases(), exactness+", "+runs), intervalLegend(s.Confidence)
+		return append(r.InputPhrases(), exactness+", "+runs), IntervalLegend(s.Confidence)
 	}
 	if len(a.Intervals) > 0 {
-		return append(r.inputPhrases(), exactness, runs), intervalLegend(s.Confidence)
+		return append(r.InputPhrases(), exactness, runs), IntervalLegend(s.Confidence)
 	}
-	return append(r.inputPhrases(), exactness, confidenceText(s.Confidence)+" confidence", runs), ""
+	return append(r.InputPhrases(), exactness, ConfidenceText(s.Confidence)+" confidence", runs), ""
 }
 
 // isSummary reports whether the output leaves the confidence and the seed of a simulation to --all.
 func (r *Report) isSummary() bool {
-	return !r.Complete && !r.onPage && (r.Command == "eval" || r.Command == "explain")
+	return !r.Complete && !r.OnPage && (r.Command == "eval" || r.Command == "explain")
 }
 
 // lowestConfidence returns the lowest confidence level of some intervals. Those of verdicts have a higher level.
@@ -85,14 +87,14 @@ func lowestConfidence(intervals []summary.Shown) float64 {
 	return slices.MinFunc(intervals, func(x, y summary.Shown) int { return cmp.Compare(x.Confidence, y.Confidence) }).Confidence
 }
 
-// intervalLegend returns a sentence such as "± is a 95 % confidence interval" for a confidence level from 0 to 1.
-func intervalLegend(level float64) string {
-	return quantity.SimulatedSign + " is a " + confidenceText(level) + " confidence interval"
+// IntervalLegend returns a sentence such as "± is a 95 % confidence interval" for a confidence level from 0 to 1.
+func IntervalLegend(level float64) string {
+	return quantity.SimulatedSign + " is a " + ConfidenceText(level) + " confidence interval"
 }
 
-// withLegend puts a legend before the blocks that it explains. A lopsided interval is written as a range, so the legend
+// WithLegend puts a legend before the blocks that it explains. A lopsided interval is written as a range, so the legend
 // names that form if no block has a "±".
-func withLegend(legend string, blocks ...layout.Block) []layout.Block {
+func WithLegend(legend string, blocks ...layout.Block) []layout.Block {
 	if legend == "" {
 		return blocks
 	}
@@ -117,36 +119,24 @@ func (r *Report) simulationFacts(v summary.Shown) (level, runsAndSeed string) {
 	} else if r.Seed != nil { // only verdicts were simulated
 		s.Seed = *r.Seed
 	}
-	return confidenceText(s.Confidence), r.runsAndSeed(&s)
+	return ConfidenceText(s.Confidence), r.RunsAndSeed(&s)
 }
 
-// runsAndSeed returns a phrase such as "100 runs, seed 1". Only simulate names its runs. In other commands their length
+// RunsAndSeed returns a phrase such as "100 runs, seed 1". Only simulate names its runs. In other commands their length
 // varies, so their number says nothing about the precision.
-func (r *Report) runsAndSeed(s *Simulation) string {
+func (r *Report) RunsAndSeed(s *Simulation) string {
 	seed := fmt.Sprintf("seed %d", s.Seed)
 	if r.Command != "simulate" {
 		return seed
 	}
-	return plural(s.Runs, "1 run, ", "%d runs, ") + seed
+	return phrase.Plural(s.Runs, "1 run, ", "%d runs, ") + seed
 }
 
-// confidenceText formats a confidence level from 0 to 1 as a percentage.
-func confidenceText(p float64) string { return strconv.FormatFloat(100*p, 'g', 6, 64) + " %" }
+// ConfidenceText formats a confidence level from 0 to 1 as a percentage.
+func ConfidenceText(p float64) string { return strconv.FormatFloat(100*p, 'g', 6, 64) + " %" }
 
-// headerPhrases returns the header for the complete tables of r, as phrases to join with " · ". They name the input,
-// say how exact the values are, and explain the mark of any simulated values.
-func (r *Report) headerPhrases() []string {
-	page := *r
-	page.onPage = true
-	header, legend := page.heading(r.tabulatedValues(), false /* nothing else is approximate */)
-	if legend != "" {
-		header = append(header, legend)
-	}
-	return header
-}
-
-// tabulatedValues returns the values in the complete tables of r.
-func (r *Report) tabulatedValues() []summary.Shown {
+// TabulatedValues returns the values in the complete tables of r.
+func (r *Report) TabulatedValues() []summary.Shown {
 	// Join the columns of all tables, drop those that tell nothing about any result, and collect the values.
 	return r.valuesIn(r.informativeColumns(slices.Concat(r.columnGroups()...)))
 }
@@ -162,4 +152,9 @@ func (r *Report) caveat() string {
 		return "UNFINISHED: " + s.Unfinished
 	}
 	return ""
+}
+
+// HasUnknownError reports whether v is inexact, and has no bounds that hold for the model as written.
+func HasUnknownError(v model.Value) bool {
+	return v.Simplified || v.Method == model.Approximate && !v.Bounded
 }

@@ -12,7 +12,7 @@ func TestLegendNamesPrintedForm(t *testing.T) {
 		"51 – 67 d": "low – high is a 95 % confidence interval",
 	} {
 		block := layout.Block{Head: []string{"SERVICE", "MTTF"}, Rows: [][]string{{"api", value}}}
-		if got := withLegend(intervalLegend(0.95), block)[0].Footnotes[0]; got != want {
+		if got := WithLegend(IntervalLegend(0.95), block)[0].Footnotes[0]; got != want {
 			t.Errorf("the legend for %s is %q, want %q", value, got, want)
 		}
 	}

@@ -49,7 +49,7 @@ func (r *Report) serviceOf(h headlineService) summary.Service {
 		Unpriced:     h.Unpriced,
 		Currency:     h.Currency,
 	}
-	return summary.Service{Result: r.ResultOf(h.Name).toModel(), Facts: facts}
+	return summary.Service{Result: r.ResultOf(h.Name).ToModel(), Facts: facts}
 }
 
 // A summaryChoice says which services the default text output shows.
@@ -120,11 +120,11 @@ func (r *Report) SetHeadline(chosen []string) {
 	r.UncertainParams = summary.UncertainParams(r.System)
 }
 
-// isAboutPeriod reports whether the user has asked about a period, or the model has a mission.
-func (r *Report) isAboutPeriod() bool { return r.Timed || r.Mission }
+// IsAboutPeriod reports whether the user has asked about a period, or the model has a mission.
+func (r *Report) IsAboutPeriod() bool { return r.Timed || r.Mission }
 
-// headlineServices returns the services that the summary is about.
-func (r *Report) headlineServices() []summary.Service {
+// HeadlineServices returns the services that the summary is about.
+func (r *Report) HeadlineServices() []summary.Service {
 	var services []summary.Service
 	for _, h := range r.Headline {
 		services = append(services, r.serviceOf(h))
@@ -132,8 +132,8 @@ func (r *Report) headlineServices() []summary.Service {
 	return services
 }
 
-// inHeadline reports whether the summary is about the named service, alone or in a comparison.
-func (r *Report) inHeadline(name string) bool {
+// InHeadline reports whether the summary is about the named service, alone or in a comparison.
+func (r *Report) InHeadline(name string) bool {
 	return slices.ContainsFunc(r.Headline, func(h headlineService) bool { return h.Name == name })
 }
 
@@ -143,8 +143,8 @@ func (r *Report) leadsWith(name string) bool {
 	return !choice.Compares && choice.Lead.Name == name
 }
 
-// names returns the labels of the report's model. Call it only after SetResults.
-func (r *Report) names() *summary.Names {
+// Names returns the labels of the report's model. Call it only after SetResults.
+func (r *Report) Names() *summary.Names {
 	if r.labels == nil {
 		r.labels = summary.NamesIn(r.System)
 		for i := range r.Results {
@@ -155,8 +155,8 @@ func (r *Report) names() *summary.Names {
 	return r.labels
 }
 
-// serviceLabel returns the label of the named service, safe to print.
-func (r *Report) serviceLabel(name string) string { return safe.Text(r.names().Label(name)) }
+// ServiceLabel returns the label of the named service, safe to print.
+func (r *Report) ServiceLabel(name string) string { return safe.Text(r.Names().Label(name)) }
 
-// eventLabel returns the label of an event, safe to print.
-func (r *Report) eventLabel(e model.Event) string { return safe.Text(r.names().Event(e)) }
+// EventLabel returns the label of an event, safe to print.
+func (r *Report) EventLabel(e model.Event) string { return safe.Text(r.Names().Event(e)) }

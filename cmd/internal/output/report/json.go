@@ -23,13 +23,13 @@ type member struct {
 func object(members []member) ([]byte, error) {
 	var texts []string
 	for _, m := range members {
-		texts = append(texts, toJSON(m.name)+":"+toJSON(m.value))
+		texts = append(texts, ToJSON(m.name)+":"+ToJSON(m.value))
 	}
 	return []byte("{" + strings.Join(texts, ",") + "}"), nil
 }
 
-// toJSON returns v as indented JSON, without escaping <, > and &. It panics if v cannot be encoded.
-func toJSON(v any) string {
+// ToJSON returns v as indented JSON, without escaping <, > and &. It panics if v cannot be encoded.
+func ToJSON(v any) string {
 	var b strings.Builder
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
@@ -40,11 +40,11 @@ func toJSON(v any) string {
 	return b.String()
 }
 
-// params is a list of params that JSON represents as an object from names to values.
-type params []model.Param
+// Params is a list of params that JSON represents as an object from names to values.
+type Params []model.Param
 
 // MarshalJSON writes the params with finite values, in order.
-func (p params) MarshalJSON() ([]byte, error) {
+func (p Params) MarshalJSON() ([]byte, error) {
 	var members []member
 	for _, param := range p {
 		if quantity.Finite(param.Value) {
@@ -56,7 +56,7 @@ func (p params) MarshalJSON() ([]byte, error) {
 
 // UnmarshalJSON reads an object from names to numbers, keeping the order of its members. It returns an error for any
 // other JSON.
-func (p *params) UnmarshalJSON(text []byte) error {
+func (p *Params) UnmarshalJSON(text []byte) error {
 	d := json.NewDecoder(bytes.NewReader(text))
 	if t, err := d.Token(); err != nil || t != json.Delim('{') {
 		return cmp.Or(err, errors.New("expected an object"))
@@ -76,43 +76,43 @@ func (p *params) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// diagnostics is a list that is encoded as a JSON array of [diagnostic] objects.
-type diagnostics []model.Diagnostic
+// Diagnostics is a list that is encoded as a JSON array of [diagnostic] objects.
+type Diagnostics []model.Diagnostic
 
-// A diagnostic is the JSON form of a model.Diagnostic. It leaves out the related position and the suggested edit.
-type diagnostic struct {
+// A Diagnostic is the JSON form of a model.Diagnostic. It leaves out the related position and the suggested edit.
+type Diagnostic struct {
 	Severity string `json:"severity" schema:"severity"` // how serious the message is
 	Code     string `json:"code" schema:"code"`         // the stable identifier of the message, which nines explain-code describes
 	Summary  string `json:"summary"`                    // the problem, in words
-	position
+	Position
 	Help string `json:"help,omitempty"` // a suggested action, in words
 }
 
-// newDiagnostic converts d to its JSON form, with the command-line hint for its code.
-func newDiagnostic(d model.Diagnostic) diagnostic {
+// NewDiagnostic converts d to its JSON form, with the command-line hint for its code.
+func NewDiagnostic(d model.Diagnostic) Diagnostic {
 	d = summary.WithHint(d)
-	return diagnostic{
+	return Diagnostic{
 		Severity: d.Severity.String(),
 		Code:     d.Code,
 		Summary:  d.Summary,
-		position: position(d.Pos),
+		Position: Position(d.Pos),
 		Help:     d.Help,
 	}
 }
 
 // MarshalJSON writes the diagnostics as an array, even if the list is nil.
-func (list diagnostics) MarshalJSON() ([]byte, error) {
-	out := make([]diagnostic, len(list))
+func (list Diagnostics) MarshalJSON() ([]byte, error) {
+	out := make([]Diagnostic, len(list))
 	for i, d := range list {
-		out[i] = newDiagnostic(d)
+		out[i] = NewDiagnostic(d)
 	}
-	return []byte(toJSON(out)), nil
+	return []byte(ToJSON(out)), nil
 }
 
 // UnmarshalJSON reads an array of diagnostics, and returns an error for any other JSON. It treats an unknown severity
 // as a note.
-func (list *diagnostics) UnmarshalJSON(text []byte) error {
-	var written []diagnostic
+func (list *Diagnostics) UnmarshalJSON(text []byte) error {
+	var written []Diagnostic
 	if err := json.Unmarshal(text, &written); err != nil {
 		return errors.New("its diagnostics are damaged")
 	}
@@ -130,14 +130,14 @@ func (list *diagnostics) UnmarshalJSON(text []byte) error {
 			Code:     d.Code,
 			Summary:  d.Summary,
 			Help:     d.Help,
-			Pos:      model.Pos(d.position),
+			Pos:      model.Pos(d.Position),
 		})
 	}
 	return nil
 }
 
-// A position is the JSON form of a model.Pos.
-type position struct {
+// A Position is the JSON form of a model.Pos.
+type Position struct {
 	File      string `json:"file,omitempty"`                       // the path of the file that this entry refers to
 	Line      int    `json:"line,omitempty" schema:"number"`       // the first line, counting from 1
 	Column    int    `json:"column,omitempty" schema:"number"`     // the first column, counting from 1
@@ -145,19 +145,19 @@ type position struct {
 	EndColumn int    `json:"end_column,omitempty" schema:"number"` // the column after the end
 }
 
-// nonNil returns a copy of list that is never nil, so that JSON shows [] instead of null.
-func nonNil[T any](list []T) []T { return append([]T{}, list...) }
+// NonNil returns a copy of list that is never nil, so that JSON shows [] instead of null.
+func NonNil[T any](list []T) []T { return append([]T{}, list...) }
 
-// ifFinite returns a pointer to x, or nil if x is infinite or NaN.
-func ifFinite(x float64) *float64 {
+// IfFinite returns a pointer to x, or nil if x is infinite or NaN.
+func IfFinite(x float64) *float64 {
 	if !quantity.Finite(x) {
 		return nil
 	}
 	return &x
 }
 
-// orElse returns *x, or other if x is nil.
-func orElse(x *float64, other float64) float64 {
+// OrElse returns *x, or other if x is nil.
+func OrElse(x *float64, other float64) float64 {
 	if x == nil {
 		return other
 	}

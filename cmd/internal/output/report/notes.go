@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -12,18 +13,18 @@ import (
 // maxNotes is the number of notes that an output shows without --all.
 const maxNotes = 3
 
-// notesAbout returns the notes for an output that shows the given values, most important first. They are:
+// NotesAbout returns the notes for an output that shows the given values, most important first. They are:
 //   - a note for each measure of a service that has no value, if absenceNeedsNote returns true for it
 //   - the notes on how the shown values were calculated
 //   - all other notes among the diagnostics, but no warnings or errors
 //
 // Routine notes appear only with --all.
-func (r *Report) notesAbout(
+func (r *Report) NotesAbout(
 	shown []summary.Shown, absenceNeedsNote func(service string, m model.Measure) bool,
 ) []model.Diagnostic {
 	var results []model.Result
 	for _, res := range r.Results {
-		results = append(results, res.toModel())
+		results = append(results, res.ToModel())
 	}
 	notes := slices.Concat(r.generalNotes(), summary.AbsenceNotes(results, absenceNeedsNote), summary.ValueNotes(shown))
 	if r.FaultTree { // its basic events normally have only a probability, so missing repair times need no note
@@ -57,14 +58,14 @@ func (r *Report) generalNotes() []model.Diagnostic {
 	return notes
 }
 
-// notesOn returns the notes for an output that has the same measures for every result. isShown reports whether the
+// NotesOn returns the notes for an output that has the same measures for every result. isShown reports whether the
 // output has a measure. If the causes of downtime are missing, they always get a note.
-func (r *Report) notesOn(isShown func(model.Measure) bool) []model.Diagnostic {
+func (r *Report) NotesOn(isShown func(model.Measure) bool) []model.Diagnostic {
 	var values []summary.Shown
 	for i := range r.Results {
 		res := &r.Results[i]
-		measures := res.shownMeasures()
-		for _, v := range measures.values() {
+		measures := res.ShownMeasures()
+		for _, v := range measures.Values() {
 			// Skip a share of wrong or degraded responses that is 0 except for a numerical error.
 			if isShown(v.Measure) && !isNegligibleShare(v, measures) {
 				values = append(values, summary.Shown{Service: res.Name, Value: v})
@@ -72,13 +73,13 @@ func (r *Report) notesOn(isShown func(model.Measure) bool) []model.Diagnostic {
 		}
 	}
 	absenceNeedsNote := func(_ string, m model.Measure) bool { return m == model.CausesOfDowntime || isShown(m) }
-	return r.notesAbout(values, absenceNeedsNote)
+	return r.NotesAbout(values, absenceNeedsNote)
 }
 
-// limitedNotes returns a block with at most maxNotes notes of different kinds, and a count of the others. With --all,
+// LimitedNotes returns a block with at most maxNotes notes of different kinds, and a count of the others. With --all,
 // it has every note.
-func (r *Report) limitedNotes(notes []model.Diagnostic) layout.Block {
-	notes = r.withPlaces(notes)
+func (r *Report) LimitedNotes(notes []model.Diagnostic) layout.Block {
+	notes = r.WithPlaces(notes)
 	if r.Complete {
 		return layout.Notes(notes)
 	}
@@ -90,19 +91,19 @@ func (r *Report) limitedNotes(notes []model.Diagnostic) layout.Block {
 	})
 	t := layout.Notes(firsts[:min(len(firsts), maxNotes)])
 	if more := len(notes) - len(t.Notes); more > 0 {
-		t.Footnotes = []string{plural(more, "1 more note: see --all", "%d more notes: see --all")}
+		t.Footnotes = []string{phrase.Plural(more, "1 more note: see --all", "%d more notes: see --all")}
 	}
 	return t
 }
 
-// withPlaces merges the notes that have the same text, and ends each summary with the lines that it is about.
-func (r *Report) withPlaces(notes []model.Diagnostic) []model.Diagnostic {
+// WithPlaces merges the notes that have the same text, and ends each summary with the lines that it is about.
+func (r *Report) WithPlaces(notes []model.Diagnostic) []model.Diagnostic {
 	const maxPlaces = 3
 	var merged []model.Diagnostic
 	for _, same := range lists.Group(notes, func(d model.Diagnostic) string { return d.Code + d.Summary + d.Help }) {
 		var places []string
 		for _, d := range same {
-			if place := r.placeText(d.Pos); place != "" {
+			if place := r.PlaceText(d.Pos); place != "" {
 				places = append(places, place)
 			}
 		}

@@ -12,8 +12,8 @@ import (
 // This file handles the results of objectives, such as "shop within 1h". The JSON lists them at the end of the results.
 // All other formats show their values in the verdicts instead, so a Report keeps them apart.
 
-// setObjectives records the results of the objectives among the verdicts.
-func (r *Report) setObjectives(verdicts []model.Verdict) {
+// SetObjectives records the results of the objectives among the verdicts.
+func (r *Report) SetObjectives(verdicts []model.Verdict) {
 	r.objectives = nil
 	for _, v := range verdicts {
 		if old := v.Withheld; old != nil {
@@ -57,17 +57,17 @@ func (r *Report) addObjective(t model.Target, suffix string, v model.Value) {
 
 // newObjective converts the result of an objective of the named service to its JSON form.
 func newObjective(r model.Result, service string) Result {
-	out := newResult(r)
+	out := NewResult(r)
 	out.ViewOf = service
-	for _, v := range out.Measures.where(value.finite).values() {
+	for _, v := range out.Measures.Where(MeasureValue.Finite).Values() {
 		out.OwnMeasures = append(out.OwnMeasures, v.Measure)
 	}
 	return out
 }
 
-// withObjectives returns a copy of r whose Results end with those of its objectives. Each also gets the measures of its
+// WithObjectives returns a copy of r whose Results end with those of its objectives. Each also gets the measures of its
 // service, because scripts read a measure such as the unavailability from every result.
-func (r Report) withObjectives() Report {
+func (r Report) WithObjectives() Report {
 	results := slices.Clip(r.Results)
 	for _, objective := range r.objectives {
 		if service := r.ResultOf(objective.ViewOf); service != nil && objective.OwnMeasures != nil {
@@ -82,14 +82,14 @@ func (r Report) withObjectives() Report {
 	return r
 }
 
-// json returns the report as JSON.
-func (r *Report) json() string { return toJSON(r.withShownMeasures().withObjectives()) }
+// JSON returns the report as JSON.
+func (r *Report) JSON() string { return ToJSON(r.withShownMeasures().WithObjectives()) }
 
-// separateObjectives undoes withObjectives in a report that was read from JSON.
-func (r *Report) separateObjectives() {
+// SeparateObjectives undoes withObjectives in a report that was read from JSON.
+func (r *Report) SeparateObjectives() {
 	for _, res := range r.Results {
 		if res.OwnMeasures != nil {
-			maps.DeleteFunc(res.Measures, func(m model.Measure, _ value) bool { return !slices.Contains(res.OwnMeasures, m) })
+			maps.DeleteFunc(res.Measures, func(m model.Measure, _ MeasureValue) bool { return !slices.Contains(res.OwnMeasures, m) })
 		}
 		if res.isObjective() {
 			r.objectives = append(r.objectives, res)

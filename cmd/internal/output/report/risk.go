@@ -41,26 +41,26 @@ func (r *Report) SetRisks(risks []summary.Risk, seed uint64) {
 	}
 }
 
-// riskOf returns the missed windows and the pages of s.
-func (r *Report) riskOf(s *slo) *summary.Risk {
+// RiskOf returns the missed windows and the pages of s.
+func (r *Report) RiskOf(s *slo) *summary.Risk {
 	risk := summary.Risk{Window: s.Window, Obstacle: s.Unknown, Subjects: s.Subjects}
 	if i := slices.IndexFunc(r.objectives, func(res Result) bool { return res.Name == s.Result }); i >= 0 {
-		risk.Values = r.objectives[i].Measures.values()
+		risk.Values = r.objectives[i].Measures.Values()
 	}
 	return &risk
 }
 
 // linesOf returns the lines that describe the missed windows and the pages of s; see summary.Risk.Lines.
 func (r *Report) linesOf(s *slo, showsWindows bool) []string {
-	lines := r.riskOf(s).Lines(r.detail(), showsWindows)
+	lines := r.RiskOf(s).Lines(r.Detail(), showsWindows)
 	for i := range lines {
 		lines[i] = safe.Text(lines[i])
 	}
 	return lines
 }
 
-// sloOf returns the SLO that q is the first requirement to state, or nil.
-func (r *Report) sloOf(q *requirement) *slo {
+// SloOf returns the SLO that q is the first requirement to state, or nil.
+func (r *Report) SloOf(q *Requirement) *slo {
 	for i := range r.SLOs {
 		if s := &r.SLOs[i]; s.Name == q.Name && slices.Index(s.Requirements, q.Text) == 0 {
 			return s
@@ -69,15 +69,15 @@ func (r *Report) sloOf(q *requirement) *slo {
 	return nil
 }
 
-// showsWindows reports whether the value of the requirement is a simulated share of windows.
-func (r *requirement) showsWindows() bool {
-	return r.measure() == model.Met && r.Method == model.Simulated
+// ShowsWindows reports whether the value of the requirement is a simulated share of windows.
+func (r *Requirement) ShowsWindows() bool {
+	return r.ModelMeasure() == model.Met && r.Method == model.Simulated
 }
 
-// riskLines returns the lines that a complete output shows below the requirement q.
-func (r *Report) riskLines(q *requirement) []string {
-	if s := r.sloOf(q); s != nil {
-		return r.linesOf(s, q.showsWindows())
+// RiskLines returns the lines that a complete output shows below the requirement q.
+func (r *Report) RiskLines(q *Requirement) []string {
+	if s := r.SloOf(q); s != nil {
+		return r.linesOf(s, q.ShowsWindows())
 	}
 	return nil
 }
@@ -94,13 +94,4 @@ func (r *Report) riskBlocks() []layout.Block {
 		blocks = append(blocks, layout.Block{Caption: caption, Footnotes: r.linesOf(s, false /* no verdict shows windows */)})
 	}
 	return blocks
-}
-
-// windowMissText returns a sentence on how often the goal of a plan would be missed. The plan must have a WindowMiss.
-func windowMissText(p *model.Plan) string {
-	lead := "The target is "
-	if len(p.Steps) > 0 {
-		lead = "With the changes, the target is "
-	}
-	return lead + summary.MissedWindows(*p.WindowMiss, quantity.Brief) + " (simulated)."
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -15,7 +16,7 @@ const maxServiceRows = 13
 
 // serviceTable returns the overview's table of services, and adds its values to o.shownValues. A footnote counts the
 // services without a row. A terminal gets no table that would only repeat the summary.
-func (o *overview) serviceTable() layout.Block {
+func (o *Overview) serviceTable() layout.Block {
 	if o.tight && o.verification() != nil {
 		return layout.Block{} // The table of the cross-check lists the services.
 	}
@@ -29,23 +30,23 @@ func (o *overview) serviceTable() layout.Block {
 		o.shownValues = append(o.shownValues, listed.valuesIn(columns)...)
 	}
 	if leftOut > 0 {
-		t.Footnotes = append(t.Footnotes, plural(leftOut, "1 more service: see --all", "%d more services: see --all"))
+		t.Footnotes = append(t.Footnotes, phrase.Plural(leftOut, "1 more service: see --all", "%d more services: see --all"))
 	}
 	return t
 }
 
 // isUnlisted reports whether res belongs to a service that the overview only counts.
-func (o *overview) isUnlisted(res *Result) bool {
+func (o *Overview) isUnlisted(res *Result) bool {
 	return slices.Contains(o.choice().Unlisted, cmp.Or(res.ViewOf, res.Name))
 }
 
 func (r *Report) hasRequirement(name string) bool {
-	return slices.ContainsFunc(r.Requirements, func(q requirement) bool { return q.Name == name })
+	return slices.ContainsFunc(r.Requirements, func(q Requirement) bool { return q.Name == name })
 }
 
 // hasSLO reports whether a requirement limits the average downtime of the named service.
-func (o *overview) hasSLO(name string) bool {
-	return slices.ContainsFunc(o.Requirements, func(q requirement) bool {
+func (o *Overview) hasSLO(name string) bool {
+	return slices.ContainsFunc(o.Requirements, func(q Requirement) bool {
 		_, isSLO := o.errorBudget(&q)
 		return isSLO && q.Name == name
 	})
@@ -53,7 +54,7 @@ func (o *overview) hasSLO(name string) bool {
 
 // listedResults returns a report with the results that get a row, and the number of services that get none. The rows
 // keep the order of the file, unless there are too many.
-func (o *overview) listedResults() (listed *Report, leftOut int) {
+func (o *Overview) listedResults() (listed *Report, leftOut int) {
 	const lead, required, other = 0, 1, 2
 	rank := func(res Result) int {
 		switch {
@@ -67,13 +68,13 @@ func (o *overview) listedResults() (listed *Report, leftOut int) {
 	listed = o.withStoresFolded()
 	leftOut = len(o.choice().Unlisted)
 	listed.Results = slices.DeleteFunc(listed.Results, func(res Result) bool {
-		isMinorView := res.Kind == "store" && res.ViewOf != "" && !o.inHeadline(res.Name) && rank(res) == other
+		isMinorView := res.Kind == "store" && res.ViewOf != "" && !o.InHeadline(res.Name) && rank(res) == other
 		return o.isUnlisted(&res) || isMinorView && (o.terminal || leftOut > 0)
 	})
 	if o.tight && !o.Selected {
 		all := len(listed.Results)
 		listed.Results = lists.Filter(listed.Results, func(res Result) bool {
-			return rank(res) == lead || o.inHeadline(res.Name) || o.hasSLO(res.Name)
+			return rank(res) == lead || o.InHeadline(res.Name) || o.hasSLO(res.Name)
 		})
 		leftOut += all - len(listed.Results)
 	}
@@ -95,12 +96,12 @@ func (o *overview) listedResults() (listed *Report, leftOut int) {
 func (r *Report) withStoresFolded() *Report {
 	folded := *r
 	folded.Results = slices.DeleteFunc(slices.Clone(r.Results), func(res Result) bool {
-		if res.Kind != "store" || res.ViewOf == "" || r.inHeadline(res.Name) {
+		if res.Kind != "store" || res.ViewOf == "" || r.InHeadline(res.Name) {
 			return false
 		}
 		store := r.ResultOf(res.ViewOf)
 		return store != nil && !slices.ContainsFunc(model.Measures(), func(m model.Measure) bool {
-			return res.Measures.text(m) != "" && res.Measures.text(m) != store.Measures.text(m)
+			return res.Measures.Text(m) != "" && res.Measures.Text(m) != store.Measures.Text(m)
 		})
 	})
 	return &folded
@@ -108,9 +109,9 @@ func (r *Report) withStoresFolded() *Report {
 
 // fittingColumns returns the columns of the table of services, starting with those of the main measure. It leaves out
 // the least important columns until the table fits.
-func (o *overview) fittingColumns(listed *Report) []column {
+func (o *Overview) fittingColumns(listed *Report) []column {
 	steady := append(columnsOf(model.LongRun), columnOf(model.MTTF))
-	if o.isAboutPeriod() {
+	if o.IsAboutPeriod() {
 		steady = append(steady, columnOf(model.Reliability), columnOf(model.IntervalAvailability))
 	}
 	var columns []column

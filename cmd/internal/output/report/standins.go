@@ -1,8 +1,6 @@
 package report
 
 import (
-	"slices"
-
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -12,20 +10,20 @@ import (
 // services that were not measured, which are listed with a range.
 
 const (
-	inDesign      = " in your design" // ends the caption of the ranked causes
-	subtotalLabel = "subtotal"
+	InDesign      = " in your design" // ends the caption of the ranked causes
+	SubtotalLabel = "subtotal"
 )
 
-// standInTable lists outside services that were not measured, and is empty if there are none. total is the downtime of
+// StandInTable lists outside services that were not measured, and is empty if there are none. total is the downtime of
 // the service that needs them.
-func (r *Report) standInTable(standIns []model.Cost, total model.Value, listAll bool) layout.Block {
+func (r *Report) StandInTable(standIns []model.Cost, total model.Value, listAll bool) layout.Block {
 	if len(standIns) == 0 {
 		return layout.Block{}
 	}
-	rows, rest := r.names().StandIns(standIns, listAll)
+	rows, rest := r.Names().StandIns(standIns, listAll)
 	var labels []string
 	for _, c := range rows {
-		labels = append(labels, r.causeLabel(c))
+		labels = append(labels, r.CauseLabel(c))
 	}
 	if len(rest.Entries) > 0 {
 		rows = append(rows, rest)
@@ -33,7 +31,7 @@ func (r *Report) standInTable(standIns []model.Cost, total model.Value, listAll 
 	}
 	if len(rows) > 1 {
 		rows = append(rows, summary.Subtotal(standIns))
-		labels = append(labels, subtotalLabel)
+		labels = append(labels, SubtotalLabel)
 	}
 	amounts := summary.Tabulate(rows, total)
 	aRange := model.Value{Measure: model.Downtime, Method: model.Approximate, Value: rows[0].Down}
@@ -47,52 +45,6 @@ func (r *Report) standInTable(standIns []model.Cost, total model.Value, listAll 
 		t.Rows = append(t.Rows, []string{labels[i], amounts.Downtimes[i], amounts.Shares[i], c.StandInRange(total)})
 	}
 	return t.WithInlineCaption("Outside services, not measured")
-}
-
-// splitCauses is like summary.SplitStandIns, but splits only a yearly downtime.
-func (v targetView) splitCauses() (design, standIns []model.Cost) {
-	if v.inProbabilities() || v.endsDownForGood() {
-		return v.Budget, nil
-	}
-	return summary.SplitStandIns(v.Budget)
-}
-
-// outsideServices returns the table of the outside services that were not measured.
-func (v targetView) outsideServices() layout.Block {
-	_, standIns := v.splitCauses()
-	return v.standInTable(standIns, v.totalDowntime(), v.Each)
-}
-
-// rankedCauses returns the table of dividedCauses without the rows of outsideServices, and with a subtotal.
-func (v targetView) rankedCauses() layout.Block {
-	design, standIns := v.splitCauses()
-	if standIns == nil {
-		return v.dividedCauses()
-	}
-	if design == nil {
-		return v.singlePointTable()
-	}
-	ranked := *v.Explanation
-	ranked.Budget = design
-	v.Explanation = &ranked
-	t := v.dividedCauses()
-	t.Caption[0] += inDesign
-	if len(t.Rows) == 1 {
-		return t
-	}
-	rows, rest := summary.Causes(design, v.Each)
-	amounts := summary.Tabulate(append([]summary.Cause{summary.Subtotal(design), rest}, rows...), v.totalDowntime())
-	row := make([]string, len(t.Head))
-	row[0] = subtotalLabel
-	if i := slices.Index(t.Head, v.downHead()); i >= 0 {
-		row[i] = amounts.Downtimes[0]
-	}
-	if i := slices.Index(t.Head, "SHARE"); i >= 0 {
-		row[i] = amounts.Shares[0]
-	}
-	t.Rows = append(t.Rows, row)
-	t.Bars = append(t.Bars, 0)
-	return t
 }
 
 // A standIn marks an outside service whose availability is the default of an import.

@@ -25,7 +25,7 @@ func (c column) measuresOf(res *Result) Measures {
 	if c.ofMission {
 		return res.missionMeasures()
 	}
-	return res.shownMeasures()
+	return res.ShownMeasures()
 }
 
 // columnOf returns the table column for a measure.
@@ -80,16 +80,16 @@ func (r *Report) valuesIn(columns []column) []summary.Shown {
 			measures := c.measuresOf(&r.Results[i])
 			v, known := measures.Find(c.measure)
 			if known && quantity.Finite(v.Value) && !isNegligibleShare(v, measures) {
-				shown = append(shown, summary.Shown{Service: r.Results[i].Name, Value: v, Detail: r.detail()})
+				shown = append(shown, summary.Shown{Service: r.Results[i].Name, Value: v, Detail: r.Detail()})
 			}
 		}
 	}
 	return shown
 }
 
-// resultTables returns the tables of all measures, without empty columns. It merges adjacent tables as long as they fit
+// ResultTables returns the tables of all measures, without empty columns. It merges adjacent tables as long as they fit
 // into a line of width characters.
-func (r *Report) resultTables(width int) []layout.Block {
+func (r *Report) ResultTables(width int) []layout.Block {
 	if len(r.Results) == 0 {
 		return nil
 	}
@@ -150,7 +150,7 @@ func (r *Report) cells(c column) []string {
 	for i := range r.Results {
 		values = append(values, c.valueOf(&r.Results[i]))
 	}
-	return r.detail().Column(values)
+	return r.Detail().Column(values)
 }
 
 // informativeColumns returns the columns in which at least one result of r has a value that does not just repeat
@@ -178,7 +178,7 @@ func (r *Report) informativeColumns(columns []column) []column {
 // repetition if the user asked about a time (r.Timed). The average over a period is also shown if the model has a
 // mission.
 func (r *Report) informative(res Measures, m model.Measure) bool {
-	if res.text(m) == "" {
+	if res.Text(m) == "" {
 		return false
 	}
 	v, _ := res.Find(m)
@@ -188,7 +188,7 @@ func (r *Report) informative(res Measures, m model.Measure) bool {
 	case model.PointAvailability:
 		return differsVisibly(v, res, model.Reliability) && (r.Timed || differsVisibly(v, res, model.Availability))
 	case model.IntervalAvailability:
-		return r.isAboutPeriod() || differsVisibly(v, res, model.Availability)
+		return r.IsAboutPeriod() || differsVisibly(v, res, model.Availability)
 	case model.WrongShare, model.Degraded:
 		return !isNegligibleShare(v, res) && (v.Value != 0 || quantity.Bounded(v))
 	}
@@ -232,7 +232,7 @@ func (r *Report) resultTable(columns []column) (t layout.Block) {
 	var withHours []string // the rows that count only service hours
 	for _, i := range r.indexesByKind() {
 		res := &r.Results[i]
-		row := []string{r.serviceLabel(res.Name)}
+		row := []string{r.ServiceLabel(res.Name)}
 		for _, column := range cells {
 			row = append(row, column[i])
 		}
@@ -255,7 +255,7 @@ func (r *Report) resultTable(columns []column) (t layout.Block) {
 	if withHours != nil && slices.ContainsFunc(columns, func(c column) bool { return c.measure == model.Downtime }) {
 		t.Footnotes = []string{"The downtime of " + model.JoinNames(withHours) + " counts only service hours."}
 	}
-	t.Rows = mergeCopyRows(t.Rows) // merges the equal rows of replicas, such as web[1] and web[2]
+	t.Rows = MergeCopyRows(t.Rows) // merges the equal rows of replicas, such as web[1] and web[2]
 	for _, c := range columns {
 		t.Head = append(t.Head, c.head)
 	}
@@ -265,7 +265,7 @@ func (r *Report) resultTable(columns []column) (t layout.Block) {
 // hasServiceHours reports whether the yearly downtime among measures counts only a part of the year.
 func hasServiceHours(measures Measures) bool {
 	const nearlyAll = 0.999 // allows for rounding errors
-	return measures[model.Downtime].Value > 0 && countedYear(measures) < nearlyAll*model.Year
+	return measures[model.Downtime].Value > 0 && CountedYear(measures) < nearlyAll*model.Year
 }
 
 // indexesByKind returns the indexes of r.Results, with the results of each kind together.

@@ -2,7 +2,6 @@ package report
 
 import (
 	"math"
-	"slices"
 	"strings"
 
 	"nines/cmd/internal/judge"
@@ -14,46 +13,46 @@ import (
 const (
 	version1Served model.Measure = "served"
 
-	version1Note = "Outage counts and times in this result may be optimistic: an old version of nines wrote it, " +
+	Version1Note = "Outage counts and times in this result may be optimistic: an old version of nines wrote it, " +
 		"and counted a service as up while any request succeeded. " +
 		"Availability, nines and downtime are not affected."
-	version1Code = "N235"
+	Version1Code = "N235"
 )
 
-// isVersion1 reports whether a format version is 1.x.
-func isVersion1(version string) bool { return strings.HasPrefix(version, "1.") }
+// IsVersion1 reports whether a format version is 1.x.
+func IsVersion1(version string) bool { return strings.HasPrefix(version, "1.") }
 
-// noteVersion1 returns list with an added note. The note warns that the result was saved in format version 1, which
+// NoteVersion1 returns list with an added note. The note warns that the result was saved in format version 1, which
 // counted a service as up while any request succeeded.
-func noteVersion1(list diagnostics) diagnostics {
+func NoteVersion1(list Diagnostics) Diagnostics {
 	return append(list, model.Diagnostic{
 		Severity: model.Note,
-		Code:     version1Code,
-		Summary:  version1Note,
+		Code:     Version1Code,
+		Summary:  Version1Note,
 		Help:     "Evaluate the model again to update the result.",
 	})
 }
 
-// upgrade converts the measures of a report from version 1 in place, and adds a note about the old definitions. It
+// Upgrade converts the measures of a report from version 1 in place, and adds a note about the old definitions. It
 // drops the causes of downtime of each result whose time up may differ from its availability.
-func (r *Report) upgrade() {
+func (r *Report) Upgrade() {
 	for i := range r.Results {
 		res := &r.Results[i]
-		availabilityChanged := res.Measures.upgrade()
+		availabilityChanged := res.Measures.Upgrade()
 		if availabilityChanged {
 			res.Budget = nil // these causes of downtime covered only the time in which all requests failed
 		}
 	}
-	r.Diagnostics = noteVersion1(r.Diagnostics)
+	r.Diagnostics = NoteVersion1(r.Diagnostics)
 }
 
-// upgrade converts measures from version 1 in place. The old availability becomes model.TimeUp, and `served` becomes
+// Upgrade converts measures from version 1 in place. The old availability becomes model.TimeUp, and `served` becomes
 // the new availability. upgrade reports whether the two values differ. It returns true if `served` is missing, and
 // false if there is no old availability.
 //
 // If the values differ, the measures that follow from the old availability, such as the downtime, are no longer valid.
 // They are removed, or recalculated from `served` where possible.
-func (m Measures) upgrade() (differs bool) {
+func (m Measures) Upgrade() (differs bool) {
 	for name, v := range m {
 		if name.NearOne() || name == version1Served { // probabilities that are usually near 1
 			m[name] = v.withComplement()
@@ -98,7 +97,7 @@ func definitionsAgree(timeUp, served float64) bool {
 
 // setAvailability stores an availability, which must have its complement, along with the unavailability, downtime and
 // nines that follow from it.
-func (m Measures) setAvailability(available value) {
+func (m Measures) setAvailability(available MeasureValue) {
 	down := available
 	down.Value = *available.Complement
 	down.Low, down.High = available.ComplementLow, available.ComplementHigh
@@ -116,7 +115,7 @@ func (m Measures) setAvailability(available value) {
 }
 
 // withComplement returns v with its complement 1 - v filled in. Version 1 did not write complements.
-func (v value) withComplement() value {
+func (v MeasureValue) withComplement() MeasureValue {
 	complement := v.converted(model.Unavailability, func(p float64) float64 { return 1 - p })
 	v.Complement = &complement.Value
 	v.ComplementLow, v.ComplementHigh = complement.High, complement.Low
@@ -125,33 +124,33 @@ func (v value) withComplement() value {
 
 // converted returns v in the unit of measure m, with convert applied to its value and bounds. If convert is decreasing,
 // the caller must swap the bounds.
-func (v value) converted(m model.Measure, convert func(float64) float64) value {
+func (v MeasureValue) converted(m model.Measure, convert func(float64) float64) MeasureValue {
 	v.Unit = m.Unit()
 	v.Value = convert(v.Value)
 	if v.Low != nil {
-		v.Low = ifFinite(convert(*v.Low))
+		v.Low = IfFinite(convert(*v.Low))
 	}
 	if v.High != nil {
-		v.High = ifFinite(convert(*v.High))
+		v.High = IfFinite(convert(*v.High))
 	}
 	return v
 }
 
-// upgrade converts a requirement from version 1 by renaming its measure. A requirement on availability also gets a
+// Upgrade converts a requirement from version 1 by renaming its measure. A requirement on availability also gets a
 // detail that explains the old definition. The text and verdict stay as they were. A nil requirement is ignored.
-func (r *requirement) upgrade() {
+func (r *Requirement) Upgrade() {
 	if r == nil {
 		return
 	}
 	if r.Measure == string(model.Availability) {
 		r.Details = append(r.Details, "measured by time: the service counted as up while any request succeeded")
 	}
-	r.Measure = string(currentName(model.Measure(r.Measure)))
+	r.Measure = string(CurrentName(model.Measure(r.Measure)))
 }
 
-// currentName returns the current name of a measure of version 1. Its availability is now model.TimeUp, and its
+// CurrentName returns the current name of a measure of version 1. Its availability is now model.TimeUp, and its
 // `served` is now model.Availability. Other names are unchanged.
-func currentName(m model.Measure) model.Measure {
+func CurrentName(m model.Measure) model.Measure {
 	switch m {
 	case model.Availability:
 		return model.TimeUp
@@ -159,69 +158,4 @@ func currentName(m model.Measure) model.Measure {
 		return model.Availability
 	}
 	return m
-}
-
-// upgrade converts the measures and requirements of a diff from version 1 in place, and sets a note about the old
-// definitions. It recalculates the changes in downtime and nines, or clears them if either side lacks a downtime.
-func (d *Diff) upgrade() {
-	for i := range d.Results {
-		c := &d.Results[i]
-		c.Before.upgrade()
-		c.After.upgrade()
-		// Recalculate the changes in downtime and in nines from the converted measures.
-		c.Downtime = nil
-		c.Nines = nil
-		before, hasBefore := c.Before[model.Downtime]
-		after, hasAfter := c.After[model.Downtime]
-		if hasBefore && hasAfter {
-			change := after.Value - before.Value
-			c.Downtime = &change
-			c.Nines = ifFinite(math.Log10(before.Value) - math.Log10(after.Value))
-		}
-	}
-	for i := range d.Requirements {
-		d.Requirements[i].Before.upgrade()
-		d.Requirements[i].After.upgrade()
-	}
-	d.Note = version1Note
-}
-
-// upgrade converts the measures at each point of a sweep from version 1 in place, and adds a note about the old
-// definitions. It renames the requested measures, and drops those that no result has any longer.
-func (s *Sweep) upgrade() {
-	present := map[model.Measure]bool{}
-	for _, p := range s.Points {
-		for _, r := range p.Results {
-			r.Measures.upgrade()
-			for m := range r.Measures {
-				present[m] = true
-			}
-		}
-	}
-	if s.Measures != nil {
-		// Rename the requested measures, and drop those that no result has any longer.
-		measures := []model.Measure{}
-		for _, old := range s.Measures {
-			if m := currentName(old); present[m] && !slices.Contains(measures, m) {
-				measures = append(measures, m)
-			}
-		}
-		s.Measures = measures
-	}
-	s.Diagnostics = noteVersion1(s.Diagnostics)
-}
-
-// upgrade converts the report and the requirements of one model's check from version 1 in place.
-func (c *Check) upgrade() {
-	c.Report.upgrade()
-	for i := range c.Requirements {
-		c.Requirements[i].upgrade()
-	}
-}
-
-// upgrade converts the checks of all models from version 1.
-func (c *Checks) upgrade() {
-	for i := range c.Reports {
-		c.Reports[i].upgrade()
-	}
 }

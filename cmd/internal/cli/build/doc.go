@@ -1,0 +1,2 @@
+// Package build identifies this version of nines.
+package build

@@ -1,0 +1,68 @@
+package flagtype
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+
+	"github.com/spf13/cobra"
+
+	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/input/load"
+)
+
+// ExactArguments returns a validator that accepts exactly count arguments. See arguments for what and hint.
+func ExactArguments(count int, what, hint string) cobra.PositionalArgs {
+	return arguments(count, count, what, hint)
+}
+
+// OptionalArgument returns a validator that accepts one argument or none. See arguments for what and hint.
+func OptionalArgument(what, hint string) cobra.PositionalArgs { return arguments(0, 1, what, hint) }
+
+// OneOrMoreArguments returns a validator that accepts any arguments, but not an empty list. See arguments for what and
+// hint.
+func OneOrMoreArguments(what, hint string) cobra.PositionalArgs {
+	return arguments(1, math.MaxInt, what, hint)
+}
+
+// DefaultHint is the hint that makes a validator suggest running the command with a file.
+const DefaultHint = ""
+
+// arguments returns a validator for the number of arguments, which must be in the range [least, most]. Its error
+// message describes them with the text what, such as "one model file". hint is the action that the error suggests, or
+// defaultHint.
+func arguments(least, most int, what, hint string) cobra.PositionalArgs {
+	return func(c *cobra.Command, args []string) error {
+		if least <= len(args) && len(args) <= most {
+			return nil
+		}
+		got := fmt.Sprintf("%d arguments", len(args))
+		switch len(args) {
+		case 0:
+			got = "no arguments"
+		case 1:
+			got = "1 argument"
+		}
+		runWithFile := fmt.Sprintf("Run `%s FILE`. Use - as FILE to read standard input.", c.CommandPath())
+		return exit.Usage(cmp.Or(hint, runWithFile), "`%s` expects %s, but got %s.", c.CommandPath(), what, got)
+	}
+}
+
+// NoArguments accepts only an empty list of arguments.
+func NoArguments(c *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		return exit.Usage(exit.NoHint, "`%s` takes no arguments, but got `%s`.", c.CommandPath(), args[0])
+	}
+	return nil
+}
+
+// OneModel accepts one model file, or the several files of one fault tree.
+func OneModel(c *cobra.Command, args []string) error {
+	if load.IsOneFaultTree(args) {
+		return nil
+	}
+	return ExactArguments(1, "one model file", DefaultHint)(c, args)
+}
+
+// SomeModels accepts one or more model files.
+var SomeModels = OneOrMoreArguments("a model file", DefaultHint)

@@ -1,0 +1,2 @@
+// Package flagtype parses the values of flags, and counts arguments.
+package flagtype

@@ -1,0 +1,94 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/output/excerpt"
+	"nines/cmd/internal/words/failure"
+	"nines/model"
+)
+
+// AsExitError gives any error an exit code, a message and a hint. An exitError is returned as it is. Invalid input gets
+// exitInvalid, a recovered panic exitBug, and a canceled context exitInterrupted. Anything else, such as a timeout or a
+// limit of the solver, gets exitUndecided.
+func (p *Program) AsExitError(err error) *exit.Error {
+	var failed *exit.Error
+	var explained *failure.Error
+	var fault *model.Fault
+	switch {
+	case errors.As(err, &failed):
+		return failed
+	case errors.As(err, &explained):
+		code := exit.CodeInvalid
+		if explained.Kind == failure.Unanswered { // The input is valid, but no result was found.
+			code = exit.CodeUndecided
+		}
+		return &exit.Error{Code: code, Err: explained, Hint: explained.Hint}
+	case errors.Is(err, model.ErrUnsettled): // a dependency cycle has no stable state
+		return exit.Usage(failure.UnsettledHint, "The model cannot be evaluated: %w.", err)
+	case errors.As(err, &fault): // a recovered panic
+		return &exit.Error{
+			Code: exit.CodeBug,
+			Err:  exit.Sentence("This is a bug in nines, not an error in your model: %w", fault),
+			Hint: "Please report it, and include the model, the command line and the output of `nines version`.",
+		}
+	case errors.Is(err, context.Canceled):
+		return &exit.Error{Code: exit.CodeInterrupted, Err: exit.ErrInterrupted}
+	case errors.Is(err, context.DeadlineExceeded):
+		return exit.Undecided("Raise --timeout, or select a single service with `--system NAME`.",
+			"Timed out after %s.", p.Timeout.Text)
+	case errors.Is(err, analyze.ErrRare): // `--method rare` does not apply to the model
+		return exit.Undecided("Leave out --method to let nines choose one.", "Cannot simulate: %w.", err)
+	case analyze.IsLimit(err):
+		return exit.Undecided("Run `nines simulate`, which has no such limit, or raise --max-nodes or --max-states.",
+			"The model is too large for the solver: %w.", err)
+	}
+	return exit.Undecided(exit.NoHint, "Cannot finish: %w.", err)
+}
+
+// PrintError writes the diagnostics, message and hint of a command's error to standard error, and returns its exit
+// code. It writes nothing for an error that has been shown already.
+func (p *Program) PrintError(err error) int {
+	if explained, ok := errors.AsType[*failure.Error](err); ok {
+		p.ShowDiagnostics(explained.Diagnostics, model.Note)
+	}
+	e := p.AsExitError(err)
+	if e.Err != nil {
+		excerpt.Failure(p.Stderr, e.Err.Error(), e.Hint, p.Style(p.Stderr))
+	}
+	return e.Code
+}
+
+// RejectFiles writes the errors among diagnostics, which are about the given files, to standard error. It returns an
+// error without a message that ends the command with exitInvalid.
+func (p *Program) RejectFiles(files []string, diagnostics ...model.Diagnostic) error {
+	// A file may be a symbolic link to a secret. Redact hides diagnostics that could quote it.
+	p.ShowDiagnostics(load.Redact(files, diagnostics), model.Error)
+	return &exit.Error{Code: exit.CodeInvalid}
+}
+
+// ShowDiagnostics ends the progress line and writes the diagnostics with at least the given severity to standard error.
+// For an invalid requirement, the help also says that the requirement is skipped.
+func (p *Program) ShowDiagnostics(diagnostics []model.Diagnostic, least model.Severity) {
+	var shown []model.Diagnostic
+	for _, d := range diagnostics {
+		if d.Severity > least { // A higher value is less severe.
+			continue
+		}
+		// An invalid requirement is an error only for `nines check`. Other commands get it as a warning, but its
+		// code still starts with E.
+		isInvalidRequirement := d.Severity == model.Warning && strings.HasPrefix(d.Code, "E")
+		if isInvalidRequirement {
+			d.Help = strings.TrimSpace(d.Help + " Until then, this requirement is skipped and `nines check` fails.")
+		}
+		shown = append(shown, d)
+	}
+	p.EndProgressLine()
+	textOf := func(file string) []byte { return p.Files.Texts[file] } // for quoting the lines of a diagnostic
+	excerpt.Diagnostics(p.Stderr, shown, textOf, p.Style(p.Stderr))
+}

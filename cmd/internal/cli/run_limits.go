@@ -1,0 +1,107 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"os/signal"
+	"runtime/debug"
+	"runtime/metrics"
+	"syscall"
+	"time"
+
+	"nines/cmd/internal/cli/exit"
+	"nines/model"
+)
+
+// gracePeriod is how long a command may go on after a timeout or a signal, to print what it knows.
+const gracePeriod = time.Second
+
+// signalDebounce is the time within which two signals count as one. The command timeout(1) signals both the program and
+// its process group, so the program gets the signal twice.
+const signalDebounce = 100 * time.Millisecond
+
+// defaultSoftMemory is the soft memory limit without --max-memory. Above it the garbage collector works harder.
+const defaultSoftMemory = 900 << 20
+
+// StartLimits creates the context of the command, which ends on --timeout or a signal, and enforces --max-memory. A
+// second signal ends the program at once. A command that is still running gracePeriod after its context has ended is
+// abandoned, which means that runGuarded stops waiting for it.
+func (p *Program) StartLimits() {
+	// lifetime ends only when the command is over. ctx also ends on a signal or a timeout.
+	lifetime, end := context.WithCancel(p.Ctx)
+	ctx, stop := signal.NotifyContext(lifetime, os.Interrupt, syscall.SIGTERM)
+	// Soon after the first signal, stop catching signals, so that the next one kills the process.
+	afterEnd(ctx, signalDebounce, stop)
+	if p.Timeout.Seconds > 0 {
+		timed, cancel := context.WithTimeout(ctx, SecondsToDuration(p.Timeout.Seconds))
+		context.AfterFunc(lifetime, cancel)
+		ctx = timed
+	}
+	abandon := func() { p.abandon(p.AsExitError(ctx.Err())) }
+	afterEnd(ctx, gracePeriod, abandon)
+	setSoftMemoryLimit(p.MaxMemory.Bytes)
+	if p.MaxMemory.Bytes > 0 {
+		go p.enforceMaxMemory(lifetime)
+	}
+	p.Ctx = ctx
+	p.ReleaseContext = end
+}
+
+// afterEnd returns at once. In the background, it waits for ctx to end, waits for delay, and then calls f.
+func afterEnd(ctx context.Context, delay time.Duration, f func()) {
+	context.AfterFunc(ctx, func() { time.AfterFunc(delay, f) })
+}
+
+// setSoftMemoryLimit makes the garbage collector aim for 90 % of maxBytes, or for defaultSoftMemory if maxBytes is 0. A
+// lower limit from GOMEMLIMIT stays in effect.
+func setSoftMemoryLimit(maxBytes int64) {
+	// The garbage collector counts the ballast, which takes no physical memory, so raise the limit by its size.
+	limit := cmp.Or(maxBytes/10*9, defaultSoftMemory) + BallastSize
+	current := debug.SetMemoryLimit(-1) // a negative argument only reads the limit
+	debug.SetMemoryLimit(min(current, limit))
+}
+
+// enforceMaxMemory abandons the command when the process uses more than --max-memory. It returns when ctx ends.
+func (p *Program) enforceMaxMemory(ctx context.Context) {
+	const interval = 20 * time.Millisecond
+	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+	for ctx.Err() == nil {
+		metrics.Read(samples)
+		mapped, released := samples[0].Value.Uint64(), samples[1].Value.Uint64()
+		used := mapped - released // Released memory has been returned to the operating system.
+		// The ballast counts as used, but takes no physical memory.
+		if used > uint64(p.MaxMemory.Bytes+BallastSize) {
+			p.abandon(exit.Undecided("Raise --max-memory, or select a single service with `--system NAME`.",
+				"Stopped because the calculation needs more than %s of memory.", p.MaxMemory.Text))
+		}
+		time.Sleep(interval)
+	}
+}
+
+// RunGuarded runs a command, turns a panic into an error, and returns early if the command is abandoned. A file that is
+// being written is finished first, except after a signal.
+func (p *Program) RunGuarded(work func() error) error {
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		defer func() { done <- err }()
+		defer model.Catch(&err)
+		err = work()
+	}()
+	select {
+	case err := <-done:
+		return err
+	case <-p.abandoned.Done():
+		if !p.interrupted() {
+			p.Writing.Lock() // waits for the current write; never unlocked, so that no further write can start
+		}
+		// If the command has finished in the meantime, prefer its own result.
+		select {
+		case err := <-done:
+			return err
+		default:
+			return context.Cause(p.abandoned)
+		}
+	}
+}

@@ -1,0 +1,236 @@
+package cli
+
+import (
+	"io"
+	"math"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/cli/disk"
+	"nines/montecarlo"
+)
+
+// TestColor checks whether useColor turns color on, with and without a terminal, for combinations of NO_COLOR,
+// CLICOLOR, CLICOLOR_FORCE and TERM.
+func TestColor(t *testing.T) {
+	tests := []struct {
+		env      string
+		terminal bool
+		want     bool
+	}{
+		{"", true, true},
+		{"", false, false},
+		{"NO_COLOR=1", true, false},
+		{"NO_COLOR=1 CLICOLOR_FORCE=1", true, false},
+		{"CLICOLOR_FORCE=1", false, true},
+		{"CLICOLOR_FORCE=0", false, false},
+		{"CLICOLOR=0", true, false},
+		{"TERM=dumb COLORTERM=truecolor", true, false},
+		{"TERM=dumb CLICOLOR_FORCE=1", true, true},
+		{"TERM=xterm-256color COLORTERM=truecolor", true, true},
+	}
+	for _, test := range tests {
+		env := func(name string) string {
+			for _, pair := range strings.Fields(test.env) {
+				if value, ok := strings.CutPrefix(pair, name+"="); ok {
+					return value
+				}
+			}
+			return ""
+		}
+		if got := useColor(test.terminal, env); got != test.want {
+			t.Errorf("%s, terminal %v: got %v", test.env, test.terminal, got)
+		}
+	}
+}
+
+// TestDescribe compares the progress line of a simulation with the expected runs, speed, precision and time left. It
+// covers several stopping rules, the JSON form, a resumed simulation and the start.
+func TestDescribe(t *testing.T) {
+	now := montecarlo.Progress{Runs: 1000, Events: 5e6, Elapsed: 10 * time.Second, Speed: 5e5, Done: 1.0 / 3, Precision: 0.04}
+	tests := []struct {
+		rule StoppingRule
+		want string
+	}{
+		{StoppingRule{}, "1000 runs, 500 k events/s, precision ± 4.00 %, 20 s left"},
+		{StoppingRule{Until: 0.03}, "1000 runs, 500 k events/s, precision ± 4.00 % (goal 3.00 %), 8 s left"},
+		{StoppingRule{Until: 0.02, Time: 15 * time.Second}, "1000 runs, 500 k events/s, precision ± 4.00 % (goal 2.00 %), 5 s left"},
+	}
+	for _, test := range tests {
+		now.Left = 0
+		if test.rule.Until > 0 {
+			now.Left = 7777777777
+		}
+		if got := test.rule.describe(now); got != test.want {
+			t.Errorf("%+v: got %q, want %q", test.rule, got, test.want)
+		}
+	}
+	if got, want := string(StoppingRule{Until: 0.03}.json(now)), `{"runs":1000,"events":5000000,"events_per_second":500000,"elapsed":10,"precision":0.04,"left":7.777777777}`+"\n"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	// A resumed simulation has taken 10 s for a quarter of the work.
+	now.Before = 0.5
+	now.Done = 0.75
+	now.Left = 0
+	if got := (StoppingRule{}).describe(now); !strings.HasSuffix(got, "10 s left") {
+		t.Errorf("got %q, want 10 s left", got)
+	}
+	first := StoppingRule{Until: 0.01}.describe(montecarlo.Progress{Precision: math.Inf(1)})
+	if first != "simulating" {
+		t.Errorf("at the start: %q", first)
+	}
+	history := StoppingRule{}.describe(montecarlo.Progress{Events: 5e6, Speed: 5e5, Precision: 0.04})
+	if want := "simulating, 500 k events/s, precision ± 4.00 %"; history != want {
+		t.Errorf("during a history: got %q, want %q", history, want)
+	}
+}
+
+// TestProgress checks that a progress line stays hidden for a second, then overwrites itself, and is erased at the end.
+func TestProgress(t *testing.T) {
+	var out strings.Builder
+	g := &progress{w: &out, columns: 12, start: time.Now()}
+	g.show("too early")
+	if out.Len() > 0 {
+		t.Errorf("too early: %q", out.String())
+	}
+	g.start = g.start.Add(-progressDelay)
+	g.show("a line that is too long")
+	g.end()
+	g.end()
+	g.show("too late")
+	if want := "\ra line tha…\x1b[K\r\x1b[K"; out.String() != want {
+		t.Errorf("got %q, want %q", out.String(), want)
+	}
+	silent := &progress{start: g.start}
+	silent.show("nothing")
+	silent.end()
+}
+
+// TestProgressOverSteps checks that the elapsed time keeps counting from one step to the next, until the line ends.
+func TestProgressOverSteps(t *testing.T) {
+	p := &Program{Stderr: new(strings.Builder)}
+	first := p.startProgressLine("working")
+	first.start = first.start.Add(-time.Minute)
+	if second := p.startProgressLine("working"); second.start != first.start {
+		t.Errorf("the second step starts at %v, want %v", second.start, first.start)
+	}
+	p.EndProgressLine()
+	if later := p.startProgressLine("working"); later.start == first.start {
+		t.Error("new work took over the start time of finished work")
+	}
+}
+
+// TestProgressOutlastsDetails checks that an activity keeps its line after a batch or a simulation.
+func TestProgressOutlastsDetails(t *testing.T) {
+	p := &Program{Stderr: new(strings.Builder)}
+	line := p.startProgressLine("working")
+	_, end := progressObserver{p}.BeginBatch(2)
+	end()
+	progressObserver{p}.BeginSimulation(0, 0)(montecarlo.Progress{})
+	if !line.isOpen() {
+		t.Error("the line of the activity has ended")
+	}
+}
+
+// TestStopHint checks that the hint about Ctrl-C is shown whole or not at all.
+func TestStopHint(t *testing.T) {
+	for columns, want := range map[int]string{22: "work (Ctrl-C to stop)", 21: "work"} {
+		var out strings.Builder
+		line := &progress{w: &out, columns: columns}
+		line.showStoppable("work")
+		if got := out.String(); got != toLineStart+want+eraseRestOfLine {
+			t.Errorf("%d columns: got %q, want %q", columns, got, want)
+		}
+	}
+}
+
+// TestHeadlineInProgress checks that the line starts with the service that misses its SLO, which is up 99 of 100 hours.
+func TestHeadlineInProgress(t *testing.T) {
+	const text = "service api { fails every 99h repair 1h }\nservice web { optional api  fails every 1y repair 1h }\nslo api 99.9%"
+	var out strings.Builder
+	p := NewProgram(strings.NewReader(text), &out, &out)
+	a, err := p.Load([]string{disk.Stdio}, &ModelFlags{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	headline := a.Preview(t.Context())
+	p.early.Store(new(earlyAnswer))
+	p.early.Load().headline.Store(&headline)
+	line := p.startProgressLine("working")
+	line.w = &out
+	line.start = time.Time{}
+	line.showStoppable("working")
+	if want := "api 99.00 % · working"; !strings.Contains(out.String(), want) {
+		t.Errorf("got %q, want %q", out.String(), want)
+	}
+}
+
+// A lineRecorder is the observer of a command, and records the progress line at each batch of samples and each rating
+// of fixes.
+type lineRecorder struct {
+	progressObserver
+	mutex sync.Mutex
+	lines []string
+}
+
+func (r *lineRecorder) record() {
+	var out strings.Builder
+	line := &progress{w: &out, columns: 80, early: &r.p.early}
+	line.showStoppable("working")
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	r.lines = append(r.lines, out.String())
+}
+
+func (r *lineRecorder) RatedFixes(string, int, int) { r.record() }
+
+func (r *lineRecorder) BeginBatch(all int) (func(int), func()) {
+	r.record()
+	return r.progressObserver.BeginBatch(all)
+}
+
+// TestVerdictsInProgress checks that the line has the verdicts before the work on ranges and fixes begins. With --sure,
+// the verdicts depend on that work, so the line must not have them.
+func TestVerdictsInProgress(t *testing.T) {
+	const text = `param mttr = 1h (30m to 2h)
+component db { fails every 99h repair mttr }
+service api { needs db }
+require api.availability >= 90%
+require api.availability >= 99.9%`
+	const withVerdicts = "✗ 1 of 2 missed · working"
+	check := func(a *analyze.Analyzer, sure float64) error {
+		_, err := a.Check(t.Context(), analyze.CheckOptions{Sure: sure})
+		return err
+	}
+	for name, test := range map[string]struct {
+		run  func(*analyze.Analyzer) error
+		want string
+	}{
+		"check":        {func(a *analyze.Analyzer) error { return check(a, 0) }, withVerdicts},
+		"check --sure": {func(a *analyze.Analyzer) error { return check(a, 0.9) }, "working"},
+		"eval": {func(a *analyze.Analyzer) error {
+			_, err := a.Evaluate(t.Context(), analyze.EvaluateOptions{Brief: true})
+			return err
+		}, withVerdicts},
+	} {
+		p := NewProgram(strings.NewReader(text), io.Discard, io.Discard)
+		a, err := p.Load([]string{disk.Stdio}, &ModelFlags{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.early.Store(new(earlyAnswer))
+		recorder := &lineRecorder{progressObserver: progressObserver{p}}
+		a.Observer = recorder
+		if err := test.run(a); err != nil {
+			t.Fatal(err)
+		}
+		want := []string{toLineStart + test.want + " (Ctrl-C to stop)" + eraseRestOfLine}
+		if got := slices.Compact(recorder.lines); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}

@@ -1,0 +1,2 @@
+// Package compare has the commands diff and sweep.
+package compare

@@ -1,0 +1,2 @@
+// Package core has the commands init, eval, explain, improve, check and watch.
+package core

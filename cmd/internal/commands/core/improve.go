@@ -1,0 +1,219 @@
+package core
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/cli"
+	"nines/cmd/internal/cli/disk"
+	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/cli/flagtype"
+	"nines/cmd/internal/output/present"
+	"nines/cmd/internal/output/render"
+	"nines/cmd/internal/output/report/plans"
+	"nines/dsl/edit"
+	"nines/model"
+	"nines/model/encoding/textfile"
+)
+
+// improveFlags holds the flags of `nines improve`. That command searches for plans, which are lists of changes to a
+// model that reach an availability target.
+type improveFlags struct {
+	cli.ModelFlags
+	cli.OutputFlags
+	cli.LimitFlags
+	to           flagtype.Share    // the availability to reach
+	failoverTime flagtype.Duration // the failover time of an added replica
+	keep         []string          // the names of what must not change
+	soften       softenings
+	fewest       bool             // minimize the number of changes, regardless of prices and second vendors
+	all          bool             // show every note
+	write        string           // the file for the changed model, or ""
+	picture      cli.PictureFlags // --plot and the appearance of its chart
+}
+
+// softenings holds the values of --soften. Each value names a hard dependency that a plan may weaken. NAME lets the
+// plan make the dependency optional. NAME=30m lets it ride out 30 minutes of outage with a queue or cache.
+type softenings []analyze.Softening
+
+// Set appends a value of the form NAME or NAME=DURATION. It returns an error if DURATION is not a time above zero.
+func (s *softenings) Set(value string) error {
+	name, written, hasTime := strings.Cut(value, "=")
+	softening := analyze.Softening{Name: name}
+	if hasTime {
+		var tolerated flagtype.Duration
+		if err := tolerated.Set(written); err != nil {
+			return err
+		}
+		softening.Tolerates = tolerated.Seconds
+		softening.Written = tolerated.Text
+	}
+	*s = append(*s, softening)
+	return nil
+}
+
+// ImproveCommand defines `nines improve`.
+func ImproveCommand(p *cli.Program) *cobra.Command {
+	f := &improveFlags{failoverTime: flagtype.Duration{Seconds: 30, Text: edit.Takeover}}
+	c := &cobra.Command{
+		Use:   "improve FILE",
+		Short: "Find the changes that reach an availability target",
+		Long: `improve looks for a short list of changes that reach an availability target.
+It tries settings such as a canary or a faster failover, more replicas and
+zones, and the model's own scenarios. It adds a second vendor only if those are
+not enough. A plan must not break a requirement that is met today.
+
+Softening a dependency changes what your product does, so a plan does that only
+where you allow it. --soften NAME lets it make the dependency optional.
+--soften NAME=30m lets it add a queue or cache that rides out 30 minutes.
+
+Without --to, it makes a plan for each availability or downtime requirement,
+also for one that must be met in most windows. If the model has prices, it
+minimizes the number of second vendors, then the number of changes that have no
+price, such as faster repairs, and then the monthly cost.
+
+improve exits with 1 if it finds no plan, and names the remaining causes. It
+exits with 3 if the model lacks an input that is needed to confirm the plan.`,
+		Example: `  nines improve shop.nines --to 99.99%
+  nines improve shop.nines --to 99.99% --keep payments --write better.nines
+  nines improve shop.nines --to 99.99% --soften reviews --soften email=30m`,
+		Args: flagtype.ExactArguments(1, "one model file", flagtype.DefaultHint),
+	}
+	f.BindModel(c)
+	f.BindScenario(c)
+	flags := c.Flags()
+	flags.Var(&f.to, "to", "the availability `P` to reach, such as 99.99% (default: the model's requirements)")
+	flags.Var(&f.failoverTime, "takeover", "assume that failover to an added replica takes `T`")
+	flags.StringArrayVar(&f.keep, "keep", nil,
+		"do not change the component or service `NAME`, or do not try the scenario with that title (repeatable)")
+	flags.Func("soften",
+		"allow making the dependency `NAME` optional, or with NAME=T, riding out its outages for T (repeatable)",
+		f.soften.Set)
+	flags.BoolVar(&f.fewest, "fewest", false, "minimize the number of changes, regardless of prices and second vendors")
+	flags.BoolVar(&f.all, "all", false, "show every note")
+	flags.StringVar(&f.write, "write", "", "save the model with the changes as `FILE`")
+	f.picture.BindPlot(c, "plot", "how the downtime falls with each change")
+	f.LimitFlags.Bind(c)
+	f.OutputFlags.Bind(c, render.Formats(new(plans.Improved))...)
+	c.RunE = func(_ *cobra.Command, files []string) error { return improve(p, files, f) }
+	return c
+}
+
+// improve runs `nines improve` on the only element of files. It searches for plans and writes the report, and with
+// --plot also a chart. If every plan reaches its target, --write saves the changed model. Otherwise improve returns an
+// error with the code exitUnmet.
+func improve(p *cli.Program, files []string, f *improveFlags) error {
+	if err := f.picture.InferFormat(); err != nil {
+		return err
+	}
+	if _, err := p.Files.Read(files[0]); err != nil { // RequireEditable needs the text to recognize the format
+		return err
+	}
+	if err := p.Files.RequireEditable(files[0]); err != nil {
+		return err
+	}
+	a, err := p.Load(files, &f.ModelFlags)
+	if err != nil {
+		return err
+	}
+	a.Limits = f.Limits
+	defer p.ShowEarlyAnswer(a)()
+	needsOnePlan := f.write != "" || f.picture.File != "" // --write or --plot
+	improved, err := a.Improve(p.Ctx, analyze.ImproveOptions{
+		Allowed: f.to.Complement(), // the allowed unavailability
+		// JSON has a plan for every top-level service, because a program may look up any of them.
+		AllTargets: f.Format.Value == "json" && !needsOnePlan,
+		Failover:   f.failoverTime.Text,
+		Keep:       f.keep,
+		Soften:     f.soften,
+		Fewest:     f.fewest,
+	})
+	if err != nil {
+		return err
+	}
+	r := present.Improved(a, improved)
+	r.Complete = f.all
+
+	reached := improved.Reached()
+	if f.write != "" && reached {
+		if err := writeImproved(p, files[0], f.write, improved); err != nil {
+			return err
+		}
+		if !p.Stop.KeptFile {
+			r.Written = f.write
+		}
+	}
+	if f.picture.File != "" {
+		plan, err := onlyPlan(improved.Plans, "--plot")
+		if err != nil {
+			return err
+		}
+		if err := p.Draw(r.Chart(plan), &f.picture); err != nil {
+			return err
+		}
+	}
+	// With `--write -`, the changed model has gone to standard output, so the report must not follow it there.
+	modelWentToStdout := f.write == disk.Stdio && reached
+	reportGoesToStdout := f.OutputFlags.File == disk.Stdio
+	if !modelWentToStdout || !reportGoesToStdout {
+		if err := p.Publish(r, &f.OutputFlags); err != nil {
+			return err
+		}
+	}
+	return improveOutcome(p, improved, f)
+}
+
+// improveOutcome returns the error that sets the exit code of improve. It is nil if the search was not cut short and
+// every plan reaches its target.
+func improveOutcome(p *cli.Program, improved *analyze.Improved, f *improveFlags) error {
+	switch {
+	case improved.Partial(): // the search was interrupted
+		return p.AsExitError(cmp.Or(p.Ctx.Err(), context.Canceled))
+	case improved.Reached():
+		if slices.ContainsFunc(improved.Plans, func(plan model.Plan) bool { return !plan.Reached }) {
+			return &exit.Error{Code: exit.CodeUndecided}
+		}
+		return nil
+	case f.write != "":
+		return exit.Unmet("Choose a lower target with `--to`.",
+			"%s was not written, because no plan reaches the target.", f.write)
+	}
+	return &exit.Error{Code: exit.CodeUnmet}
+}
+
+// onlyPlan returns the only plan that has changes, or the first plan if none has. It returns an error if several plans
+// have changes. flag is the name of the flag that needs a single plan, for the error message.
+func onlyPlan(plans []model.Plan, flag string) (*model.Plan, error) {
+	only := &plans[0]
+	var names []string
+	for i := range plans {
+		if len(plans[i].Steps) > 0 {
+			only = &plans[i]
+			names = append(names, only.Target.Name)
+		}
+	}
+	if len(names) > 1 {
+		return nil, exit.Usage("Choose one, for example with `--system "+names[0]+"`.",
+			"`%s` needs a single plan, but there are plans for %s.", flag, model.JoinNames(names))
+	}
+	return only, nil
+}
+
+// writeImproved applies the only plan that has changes to the model in the file source, and saves the result as
+// target. It returns an error if several plans have changes.
+func writeImproved(p *cli.Program, source, target string, improved *analyze.Improved) error {
+	plan, err := onlyPlan(improved.Plans, "--write")
+	if err != nil {
+		return err
+	}
+	text, err := improved.ChangedModel(plan, target)
+	if err != nil {
+		return err
+	}
+	return p.Write(target, textfile.WithEnds(text, p.Files.LineEndings[source]))
+}

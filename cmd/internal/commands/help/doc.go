@@ -1,0 +1,2 @@
+// Package help has the help, shell completion, and the hints for mistyped commands and flags.
+package help

@@ -1,0 +1,484 @@
+package ingest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"nines/cmd/internal/analyze/replay"
+	"nines/cmd/internal/cli"
+	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/cli/flagtype"
+	"nines/cmd/internal/output/report/listings"
+	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/safe"
+	"nines/dsl"
+	"nines/dsl/draft"
+	"nines/dsl/syntax"
+	"nines/model"
+	"nines/model/figures"
+	"nines/model/history"
+)
+
+// fitFlags holds the flags of `nines fit`.
+type fitFlags struct {
+	cli.OutputFlags
+	ServerFlags
+	tableFlags
+	forecast  bool           // give the params ranges that forecast the next year
+	component string         // the name for all incidents of a table without a component column
+	deploys   int            // the number of all deploys in the period, good and bad
+	known     []string       // COMPONENT=KEY pairs, where KEY names an entry of `nines known`
+	units     map[string]int // the number of instances, by the name of the component
+	update    string         // the model file to write the results to, or ""
+}
+
+// FitCommand defines `nines fit`.
+func FitCommand(p *cli.Program) *cobra.Command {
+	f := &fitFlags{units: map[string]int{}}
+	c := &cobra.Command{
+		Use:   "fit INCIDENTS.csv|URL",
+		Short: "Estimate failure rates and repair times from incidents",
+		Long: `Estimate how often each component fails and how long it takes to repair, from a
+CSV file of past incidents. The results are params that you can paste into a
+model, or write to one with --update. Each has a range that is 90 % likely to
+contain the long-run mean (a Bayesian interval with Jeffreys' prior).
+
+The output also forecasts next year's downtime. That range is much wider,
+because it allows for drift and chance. Use --forecast to give the params such
+ranges too.
+
+The file has one row per incident, with these columns:
+  component        what failed; leave it out if all rows are about one service
+  start            when the incident began, as a date or in plain seconds
+  end or duration  leave it empty if it is unknown or the incident is still open
+  cause or title   optional, used to recognize bad deploys
+  hits             optional, the share of requests that failed
+The column names in exports from PagerDuty, Jira, Opsgenie, Statuspage and
+ServiceNow also work. For other names, or a file without a header, use --column.
+For a component that never failed, add a row with only its name. Canceled
+tickets, scheduled maintenance and notices are left out.
+A monitor's log also works, with a time and a status of up or down in each row.
+
+nines prints the model's downtime beside the observed one. If they differ by
+more than 20 %, it says so in the model.
+
+Use --from to say when you began recording incidents. Otherwise the period
+begins with the first incident, which is then not counted.
+
+If one name covers several instances, such as 50 pumps, say so with --units.
+With --update, the number is taken from the model. A service that had incidents
+gets its own params, and a failure of the whole service that uses them.
+Time that overlaps an incident of a hard dependency counts only for that
+dependency.
+
+With the URL of a Prometheus server, the incidents are each service's own
+outages, by default in the last 30 days. They come from service graph or Istio
+metrics. If you have only request counters, use --error-ratio.`,
+		Example: `  nines fit incidents.csv --from 2025-01-01 --to 2026-01-01
+  nines fit incidents.csv --from 2025-01-01 --deploys 412 --update shop.nines
+  nines fit outages.csv --from 2025-01-01 --component shop --forecast
+  nines fit incidents.csv --from 2025-01-01 --units pump=50
+  nines fit stops.csv --column start=Halted --column minutes=Lost
+  nines fit incidents.csv --known db=host.node
+  nines fit http://localhost:9090 --update shop.nines`,
+		Args: flagtype.ExactArguments(1, "one CSV file or URL", "Run `nines fit INCIDENTS.csv`, or use - for standard input."),
+	}
+	f.BindFile(c)
+	flags := c.Flags()
+	flags.StringVar(&f.From, "from", "", "`DATE` on which the observed period began (default: the first incident)")
+	flags.StringVar(&f.To, "to", "", "`DATE` on which the observed period ended (default: the last incident)")
+	flags.BoolVar(&f.forecast, "forecast", false, "give the params ranges that forecast the next year")
+	flags.StringVar(&f.component, "component", "", "`NAME` of the service, if the table has no component column")
+	flags.IntVar(&f.deploys, "deploys", 0, "estimate the share of bad deploys, given `N` deploys in the period")
+	flags.StringArrayVar(&f.known, "known", nil,
+		"start from an entry of 'nines known', as `COMPONENT=KEY` (repeatable)")
+	flags.Func("units", "number of instances that a name covers, as `COMPONENT=N` (repeatable)", f.addUnits)
+	f.bindTable(c)
+	flags.StringVar(&f.update, "update", "", "write the results to the params with the same names in the model `FILE`")
+	f.ServerFlags.bind(c)
+	f.bindMap(c)
+	f.bindErrorRatio(c)
+	c.RunE = func(_ *cobra.Command, args []string) error {
+		if isServer(args[0]) {
+			if err := rejectFlags(c, onlyForFiles, "component", "deploys", "units", "column", "dates", "decimal"); err != nil {
+				return err
+			}
+			return fitServer(p, args[0], f)
+		}
+		if err := rejectFlags(c, onlyForServer, "select", "header", "probe", "map", "error-ratio"); err != nil {
+			return err
+		}
+		return fit(p, args[0], f)
+	}
+	return c
+}
+
+// fit runs `nines fit`. It estimates failure rates and repair times from a CSV file of incidents, and writes them to
+// the output as `param` statements. With --update, it writes them into the params of that model instead.
+func fit(p *cli.Program, file string, f *fitFlags) error {
+	incidents, err := readIncidents(p, file, f)
+	if err != nil {
+		return err
+	}
+	priors, err := priors(p, f.known, incidents.Components, f.update)
+	if err != nil {
+		return err
+	}
+	options := history.Options{Deploys: f.deploys, Known: priors, Forecast: f.forecast}
+	options.From, err = periodBound(incidents, "--from", f.From)
+	if err != nil {
+		return err
+	}
+	options.To, err = periodBound(incidents, "--to", f.To)
+	if err != nil {
+		return err
+	}
+	if f.deploys > 0 && incidents.LacksCauses() {
+		fmt.Fprintln(p.Stderr, "No causes were found, so no incident counts as a bad deploy.")
+		fmt.Fprintln(p.Stderr, "Name their column with `--column cause=NAME`, or leave out --deploys.")
+	}
+	doubts, ok := incidents.Review(options)
+	if !ok {
+		return p.RejectFiles([]string{file}, doubts...)
+	}
+	logged := *incidents // keeps the incidents that are removed next
+	var sys *model.System
+	if f.update != "" {
+		sys, _ = dsl.Load(f.update, p.Files.Texts[f.update], p.DSLOptions())
+	}
+	inherited := removeInherited(p, incidents, f.update, sys)
+	options.CanShare = draft.CanShare(p.Files.Texts[f.update], incidents.Components, false /* monitored */)
+	fit, err := incidents.Fit(options)
+	if err != nil {
+		hint := ""
+		switch {
+		case errors.Is(err, history.ErrNoPeriod):
+			hint = "Give the period that the file covers with `--from DATE --to DATE`."
+		case errors.Is(err, history.ErrTooFewDeploys):
+			hint = "Set --deploys to the number of all deploys in the period, both good and bad."
+		}
+		return exit.Usage(hint, "Cannot estimate anything from %s: %w.", file, err)
+	}
+	text, changes, err := fittedModel(p, f.update, fit)
+	if err != nil {
+		for _, sentence := range inherited { // they may explain why there is nothing to update
+			fmt.Fprintln(p.Stderr, sentence)
+		}
+		return err
+	}
+	a := agreementWithLog(p, &logged, fit, sys, f)
+	a.Source = file
+	if slices.ContainsFunc(doubts, func(d model.Diagnostic) bool { return d.Severity == model.Warning }) {
+		a.help = "Start with the warning above, because a misread table can cause this. " + a.help
+	}
+	a.Diagnostics = append(doubts, noteGaps(incidents, fit.From, fit.To)...)
+	return writeFitted(p, f, a, text, append(inherited, changes...))
+}
+
+// agreementWithLog returns what a model of some incidents must reproduce. sys is the model to update, or nil.
+func agreementWithLog(p *cli.Program, log *history.History, fit *history.Fit, sys *model.System, f *fitFlags) *agreement {
+	a := &agreement{Measured: listings.Measured{From: fit.From, To: fit.To}}
+	a.Remarks = describeColumns(log)
+	_, declared := draft.WithTargets(p.Files.Texts[f.update], fit.Unshared)
+	isAbsent := func(name string) bool { return sys != nil && declared[name] == "" }
+	if unshared := slices.DeleteFunc(slices.Clone(fit.Unshared), isAbsent); len(unshared) > 0 {
+		const listed = 5
+		a.Remarks = append(a.Remarks, "Some incidents of "+safe.Text(lists.And(lists.Few(unshared, listed)))+
+			" name other components too, but count as separate failures. Put the instances that fail together in a `domain`.")
+	}
+	a.help = "Check for incidents that have no end or no length, or that reach beyond the period."
+	switch {
+	case f.From == "":
+		a.help = "Give the period with `--from DATE --to DATE`, so that the first incident counts too."
+	case f.known != nil:
+		a.help = "To use only your own incidents, leave out --known."
+	case sys != nil:
+		a.help = "Run `nines explain MODEL`, and look for failures that count twice or that the table lacks."
+	}
+	counted := *fit
+	var needs map[string][]string
+	inModel := draft.ModelNames(p.Files.Texts[f.update], log.Components)
+	isPartial := map[string]bool{}
+	if sys != nil {
+		counted.Deploys = 0 // a whole model has the bad deploys too
+		needs = replay.HardDependencies(sys, log.Components, inModel, false /* wholeArrays */)
+		for _, t := range sys.Targets {
+			isPartial[t.Name] = partialCalls(sys, t) > 0
+		}
+	}
+	for i := range fit.Components {
+		c := cmp.Or(fit.Components[i].WithShared, &fit.Components[i])
+		listed := log.Unavailability(&counted, c.Name, nil)
+		row := listings.MeasuredRow{Name: c.Name, Downtime: c.Lost, Observed: &listed, Watched: log.Watched(fit, c.Name)}
+		row.Decisive = listed > 0 || c.Failures > 0 // nothing was fitted to any other component
+		// A log need not repeat the outage of a dependency for its callers.
+		if all := log.Unavailability(&counted, c.Name, needs[c.Name]); isPartial[inModel[c.Name]] {
+			row.Unsure = all - listed
+		} else {
+			row.Observed = &all
+		}
+		a.Rows = append(a.Rows, row)
+	}
+	return a
+}
+
+// writeFitted compares a fitted model with its data, and writes both the model and the comparison.
+func writeFitted(p *cli.Program, f *fitFlags, a *agreement, text []byte, changes []string) error {
+	a.isNew = f.update == ""
+	text = checkAgreement(p, a, cmp.Or(f.update, f.File), text)
+	err := p.Ctx.Err()
+	switch {
+	case err != nil:
+	case f.update == "":
+		err = p.Write(f.File, text)
+	default:
+		err = writeUpdated(p, f.update, f.File, text, changes)
+	}
+	if err == nil {
+		showAgreement(p, a, f.update, f.File)
+	}
+	return err
+}
+
+// removeInherited removes from the incidents what the hard dependencies in a model explain, and returns a sentence for
+// each affected component. It does nothing if modelFile is "". sys is its model, or nil if it has errors.
+func removeInherited(p *cli.Program, incidents *history.History, modelFile string, sys *model.System) []string {
+	if modelFile == "" {
+		return nil
+	}
+	text := p.Files.Texts[modelFile]
+	if sys == nil {
+		return []string{"Outages of dependencies may count twice, because the model has errors."}
+	}
+	inModel := draft.ModelNames(text, incidents.Components)
+	needs := replay.HardDependencies(sys, incidents.Components, inModel, false /* wholeArrays */)
+	joint := replay.JointCauses(sys, incidents.Components, inModel, false /* wholeArrays */)
+	var sentences []string
+	for _, i := range incidents.RemoveExplained(needs, joint, cli.SecondsToDuration(replay.DefaultSlack)) {
+		from := lists.Or(i.From)
+		sentences = append(sentences, safe.Text(fmt.Sprintf(
+			"Outages of %s, which %s needs, overlap %d of its %d incidents. That time counts only for %s.",
+			from, i.Component, i.Overlapping, i.Incidents, from)))
+	}
+	return sentences
+}
+
+// readIncidents reads a table of incidents and shows its diagnostics. It returns an error if the table has errors, if
+// --component conflicts with the table's component column, or if --units names a component that is not in the table.
+func readIncidents(p *cli.Program, file string, f *fitFlags) (*history.History, error) {
+	text, err := p.Files.ReadTable(file)
+	if err != nil {
+		return nil, err
+	}
+	units, err := instanceCounter(p, f.units, f.update)
+	if err != nil {
+		return nil, err
+	}
+	reading := f.reading()
+	reading.Component = f.component
+	reading.Units = units
+	incidents, diagnostics := history.Read(file, text, reading)
+	if incidents == nil && jsonRecords.Match(text) {
+		return nil, rejectJSON(p, file, diagnostics[0])
+	}
+	if incidents == nil {
+		return nil, p.RejectFiles([]string{file}, diagnostics...)
+	}
+	p.ShowDiagnostics(diagnostics, model.Note)
+	// Without a component column, all incidents have the name from --component. So any other name reveals a column.
+	hasComponentColumn := incidents.Components != nil && !slices.Equal(incidents.Components, []string{f.component})
+	if f.component != "" && hasComponentColumn {
+		return nil, exit.Usage("Remove --component, or add `--column component=` to ignore that column.",
+			"--component cannot be used, because %s has a component column.", file)
+	}
+	for _, name := range slices.Sorted(maps.Keys(f.units)) {
+		if !slices.ContainsFunc(incidents.Components, func(c string) bool { return strings.EqualFold(c, name) }) {
+			return nil, exit.Usage(failure.DidYouMean(name, incidents.Components),
+				"--units names %s, but the incidents have no such component.", name)
+		}
+	}
+	return incidents, nil
+}
+
+// addUnits parses one COMPONENT=N value of --units and stores it in f.units. It returns an error if the name is empty
+// or N is not a whole number from 1 to 1e9.
+func (f *fitFlags) addUnits(s string) error {
+	name, digits, _ := strings.Cut(s, "=")
+	n, err := strconv.Atoi(strings.TrimSpace(digits))
+	if err != nil || n < 1 || n > 1e9 || name == "" {
+		return exit.Usage("Write it like `--units pump=50`.",
+			"It must be a component name, `=` and a positive whole number.")
+	}
+	f.units[strings.TrimSpace(name)] = n
+	return nil
+}
+
+// instanceCounter returns a function that gives the number of instances behind a component name. The number comes from
+// the first of these sources that has the name:
+//
+//   - given, which holds the values of --units
+//   - the model in modelFile, unless that is "" or the model has errors
+//
+// For any other name, the number is 1.
+func instanceCounter(p *cli.Program, given map[string]int, modelFile string) (func(component string) int, error) {
+	counts := map[string]int{}
+	// normalize turns a name from the incidents or the model into a lowercase identifier, so that the two match.
+	normalize := func(name string) string { return strings.ToLower(syntax.NameFor(name)) }
+	if modelFile != "" {
+		text, err := p.Files.Read(modelFile)
+		if err != nil {
+			return nil, err
+		}
+		if sys, _ := dsl.Load(modelFile, text, p.DSLOptions()); sys != nil {
+			// Each instance is a separate part. Template is the name of the declaration that it comes from.
+			for _, part := range sys.Parts {
+				counts[normalize(part.Template)]++
+			}
+		}
+	}
+	for name, n := range given {
+		counts[normalize(name)] = n
+	}
+	return func(component string) int { return max(counts[normalize(component)], 1) }, nil
+}
+
+// priors turns the COMPONENT=KEY pairs of --known into a Bayesian prior for each component. It looks up KEY in the
+// catalog that readCatalog returns for modelFile. An unknown component or key is an error.
+func priors(p *cli.Program, pairs, components []string, modelFile string) (map[string]history.Prior, error) {
+	if pairs == nil {
+		return nil, nil
+	}
+	catalog, err := readCatalog(p, modelFile)
+	if err != nil {
+		return nil, err
+	}
+	var keys []string
+	for _, entry := range catalog {
+		keys = append(keys, entry.Key)
+	}
+	priors := map[string]history.Prior{}
+	for _, pair := range pairs {
+		name, key, isPair := strings.Cut(pair, "=")
+		i := slices.Index(keys, key)
+		switch {
+		case !isPair:
+			return nil, exit.Usage("Write it like `--known db=host.node`.",
+				"`--known %s` must have the form COMPONENT=KEY.", pair)
+		case !slices.Contains(components, name):
+			return nil, exit.Usage(failure.DidYouMean(name, components),
+				"--known names %s, but the incidents have no such component.", name)
+		case i < 0:
+			return nil, exit.Usage(failure.NearestOr("Run `nines known` to list the entries.", key, keys),
+				"--known names %s, but the catalog has no such entry.", key)
+		}
+		priors[name], err = priorOf(p, &catalog[i])
+		if err != nil {
+			return nil, err
+		}
+	}
+	return priors, nil
+}
+
+// priorOf returns the failure rate and the repair time of a catalog entry as a prior. It returns an error if the entry
+// is invalid or has no failure rate.
+func priorOf(p *cli.Program, entry *figures.Figure) (history.Prior, error) {
+	// Write the entry as model text and compile that, to get its times as numbers.
+	text, problem := draft.Figure(entry)
+	if problem != nil {
+		return history.Prior{}, p.RejectFiles([]string{entry.Pos.File}, *problem)
+	}
+	sys, _ := dsl.Load("", text, dsl.Options{})
+	// The entry must be one component with one failure mode.
+	hasOneMode := len(sys.Parts) == 1 && len(sys.Parts[0].Modes) == 1
+	if !hasOneMode || sys.Parts[0].Bought { // Bought means that the entry gives only a provider's SLA.
+		return history.Prior{}, exit.Usage("Choose an entry that uses `fails every`, such as host.node.",
+			"--known cannot use %s, because that entry has no failure rate.", entry.Key)
+	}
+	mode := &sys.Parts[0].Modes[0]
+	prior := history.Prior{Every: mode.Every.Mean()} // the mean time between failures
+	hasRange := entry.Low != ""
+	if hasRange {
+		// The entry has compiled, so an error here only means that the ends of its range are not durations.
+		prior.Low, _ = dsl.Duration(entry.Low)
+		prior.High, _ = dsl.Duration(entry.High)
+	}
+	if mode.Repair != nil {
+		prior.Repair = mode.Repair.Mean()
+	}
+	return prior, nil
+}
+
+// fittedModel returns the text of a model with the fitted values, and sentences about the changes and the data behind
+// them. If modelFile is "", the model is new. It returns an error if the model can take none of the results.
+func fittedModel(p *cli.Program, modelFile string, fit *history.Fit) (updated []byte, changes []string, err error) {
+	text, params := draft.History(fit)
+	if modelFile == "" {
+		return text, nil, nil
+	}
+	text, err = readForUpdate(p, modelFile)
+	if err != nil {
+		return nil, nil, err
+	}
+	updated, changes, absent := draft.Fitted(text, fit)
+	switch {
+	case len(absent) != len(params) || fit.Groups != nil || draft.Releases(text, fit) != nil:
+	case fit.Monitored: // a service without outages still has errors
+		var names []string
+		for _, c := range fit.Components {
+			names = append(names, c.Name)
+		}
+		if _, declared := draft.WithTargets(text, names); len(declared) == 0 {
+			const listed = 10
+			return nil, nil, exit.Usage("Give them the names of the model with `--map 'NAME=SERVICE'`.",
+				"There is nothing to update: %s has none of the services in the metrics (%s).",
+				modelFile, lists.Join(names, listed))
+		}
+	case len(params) == 0:
+		return nil, nil, exit.Usage("Run `nines fit` without --update to see what is missing.",
+			"There is nothing to update: the incidents are too few to estimate any param.")
+	default:
+		hint := "Run `nines fit` without --update, and paste its output into the model."
+		if len(fit.Components) == 1 {
+			hint += " If the incidents are about one of its services, use that name in the table, " +
+				"or give it with `--component NAME`."
+		}
+		return nil, nil, exit.Usage(cmp.Or(strings.Join(changes, " "), hint),
+			"There is nothing to update: %s has no param named %s.", modelFile, lists.Or(absent))
+	}
+	if absent != nil {
+		changes = append(changes,
+			"Some results were not used: the model has no param named "+lists.Or(absent)+".")
+		changes = append(changes, draft.Estimates(text, fit, absent)...)
+	}
+	if len(changes) > 0 {
+		// Before the changes, say how often the components failed and for how long they were observed.
+		changes = append(draft.Exposures(fit), changes...)
+	}
+	return updated, changes, nil
+}
+
+// periodBound parses the value of the flag --from or --to, in the same form as the times of the incidents. It returns
+// the zero time if the value is "".
+func periodBound(incidents *history.History, flag, value string) (time.Time, error) {
+	if value == "" {
+		return time.Time{}, nil
+	}
+	t, err := incidents.Time(value)
+	if err == nil {
+		return t, nil
+	}
+	hint := "Write the date like 2026-03-14."
+	if incidents.Relative {
+		hint = "Write it like 3600 or 1h."
+	}
+	return t, exit.Usage(hint, "%s is invalid: %w.", flag, err)
+}

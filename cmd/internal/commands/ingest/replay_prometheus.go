@@ -1,0 +1,43 @@
+package ingest
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/cmd/internal/analyze/replay"
+	"nines/cmd/internal/cli"
+	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/input/traffic"
+	"nines/cmd/internal/words/lists"
+	"nines/dsl/draft"
+	"nines/model"
+)
+
+// readReplayMetrics fills in f.options from the server at an address. The faults are the own outages of all services,
+// and the observations are the requests to the target. It returns the warnings and notes about the metrics.
+func readReplayMetrics(p *cli.Program,
+	address string, m *compiled.Model, target string, f *ReplayFlags,
+) ([]model.Diagnostic, error) {
+	measured, err := measure(p, address, &f.ServerFlags, m)
+	if err != nil {
+		return nil, err
+	}
+	o := &f.Options
+	o.Faults = measured.History()
+	services := o.Faults.Components
+	inModel := draft.ModelNames(m.Text(), services)
+	i := slices.IndexFunc(services, func(name string) bool { return inModel[name] == target })
+	if i < 0 {
+		const listed = 10
+		p.ShowDiagnostics(measured.Diagnostics, model.Warning)
+		return nil, exit.Usage("Choose another service with `--service NAME`, or add `--map 'NAME="+target+"'`.",
+			"The metrics show no requests to `%s`, only to %s.", target, lists.Join(services, listed))
+	}
+	o.Series = measured.Traffic.SLI(services[i])
+	o.From, o.To = measured.Traffic.From, measured.Traffic.To()
+	o.Monitored = &replay.Monitored{Names: inModel}
+	o.Threshold = cmp.Or(o.Threshold, new(float64(traffic.Threshold)))
+	o.Slack = cmp.Or(o.Slack, replay.DefaultSlack)
+	return measured.Diagnostics, nil
+}

@@ -1,0 +1,2 @@
+// Package publish has the commands report, plot, graph, render and export.
+package publish

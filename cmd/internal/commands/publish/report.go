@@ -1,0 +1,110 @@
+package publish
+
+import (
+	"bytes"
+	"cmp"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"nines/cmd/internal/cli"
+	"nines/cmd/internal/cli/build"
+	"nines/cmd/internal/cli/flagtype"
+	"nines/cmd/internal/output/present"
+	"nines/cmd/internal/words/summary"
+)
+
+// reportFlags holds the flags of `nines report`.
+type reportFlags struct {
+	cli.ModelFlags
+	cli.OutputFlags
+	cli.LimitFlags
+	sampleFlags
+	flags    *pflag.FlagSet // all flags of the command, from which commandLine reads their texts
+	simulate bool           // add simulated distributions of downtime and outage length
+}
+
+// ReportCommand defines `nines report`.
+func ReportCommand(p *cli.Program) *cobra.Command {
+	f := &reportFlags{}
+	c := &cobra.Command{
+		Use:   "report FILE",
+		Short: "Write a self-contained HTML report",
+		Long: `report writes one HTML page about a model. Its first screen is a summary for
+managers: availability, downtime, time to failure, the largest causes and what
+to do next. The details follow: requirements, causes of downtime, a plan to
+reach the SLO, architecture diagrams, all services, risk over time, and inputs.
+
+The page needs no network and no JavaScript, so you can email it or print it.
+
+report exits with 0 even if a requirement is missed. Use nines check in CI.`,
+		Example: `  nines report shop.nines -o shop.html
+  nines report shop.nines --simulate --window 30d -o shop.html
+  nines report --scenario "black friday" --system checkout -o checkout.html`,
+		Args: flagtype.OneModel,
+	}
+	f.ModelFlags.Bind(c)
+	f.flags = c.Flags()
+	f.flags.BoolVar(&f.simulate, "simulate", false, "add simulated distributions of downtime and outage length")
+	f.sampleFlags.bind(c)
+	f.LimitFlags.Bind(c)
+	f.BindFile(c)
+	c.RunE = func(_ *cobra.Command, files []string) error { return writeReport(p, files, f) }
+	return c
+}
+
+// writeReport builds the HTML report and writes it. If it is interrupted once the main results are known, it writes the
+// page without the remaining parts.
+func writeReport(p *cli.Program, files []string, f *reportFlags) error {
+	if err := f.sampleFlags.check(); err != nil {
+		return err
+	}
+	a, err := p.Load(files, &f.ModelFlags)
+	if err != nil {
+		return err
+	}
+	a.Limits = f.Limits
+	a.Seed = f.seed
+	defer p.ShowEarlyAnswer(a)()
+	opts := present.PageOptions{Simulate: f.simulate, Runs: f.runs, Window: f.window.Seconds}
+	// After an interruption, there can be both an incomplete page and an error.
+	page, pageErr := present.Page(p.Ctx, a, opts)
+	if page == nil {
+		return pageErr
+	}
+	page.Version = build.Version()
+	page.Command = f.commandLine(files)
+	var text bytes.Buffer
+	if err := page.HTML(&text); err != nil {
+		return err
+	}
+	return cmp.Or(p.Write(f.File, text.Bytes()), pageErr)
+}
+
+// commandLine returns the command that reproduces the page, without --output. File names and the values of flags are
+// quoted for a shell.
+func (f *reportFlags) commandLine(files []string) string {
+	words := []string{"nines", "report"}
+	for _, file := range files {
+		words = append(words, summary.ShellFile(file))
+	}
+	words = append(words, f.flagWords("scenario", "set", "system", "at", "mission")...)
+	if f.simulate {
+		words = append(words, "--simulate")
+		words = append(words, f.flagWords("runs", "window")...)
+	}
+	words = append(words, f.flagWords("seed")...)
+	return strings.Join(words, " ")
+}
+
+// flagWords returns the words "--NAME" and "VALUE" for each value of the named flags, quoted for a shell.
+func (f *reportFlags) flagWords(names ...string) []string {
+	var words []string
+	for _, name := range names {
+		for _, value := range flagtype.FlagValues(f.flags, name) {
+			words = append(words, "--"+name, summary.ShellWord(value))
+		}
+	}
+	return words
+}

@@ -1,0 +1,2 @@
+// Package simulate has the commands simulate and merge.
+package simulate

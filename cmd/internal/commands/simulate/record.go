@@ -1,0 +1,192 @@
+package simulate
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"nines/cmd/internal/cli/build"
+	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/cli/flagtype"
+	"nines/cmd/internal/input/load"
+)
+
+// A record is the saved state of a simulation. It is either a checkpoint or a part file, which holds one shard. It has
+// everything that the result depends on, including the source of the model, so it can be used on any machine.
+type record struct {
+	Version string              `json:"nines"`  // the build that wrote it; see buildName
+	Files   []string            `json:"files"`  // the paths of the model, as the user gave them
+	Texts   map[string][]byte   `json:"texts"`  // the content of each file that was read, by path
+	Flags   map[string][]string `json:"flags"`  // the values of recordedFlags, by name
+	Shard   int                 `json:"shard"`  // counts from 1; 0 in a checkpoint
+	Shards  int                 `json:"shards"` // the total number of shards; 0 in a checkpoint
+
+	State        []byte `json:"-"` // the simulator's encoded state
+	otherVersion bool   // another build of nines wrote it, so its state cannot be used
+}
+
+// isCheckpoint reports whether r is a checkpoint rather than a part file.
+func (r *record) isCheckpoint() bool { return r.Shard == 0 }
+
+// recordedFlags are the flags of simulate that the result depends on.
+var recordedFlags = []string{
+	"set", "scenario", "system", "mission", "at", "horizon", "method", "window", "runs", "until", "confidence", "seed",
+}
+
+// record returns what a checkpoint or part file stores about the simulation: the build of nines, the paths and texts
+// of the model, and the values of the flags that the result depends on. The caller adds the simulator's state.
+func (s *simulation) record() *record {
+	r := &record{Version: build.Name(), Files: s.analyzer.Paths, Texts: s.Files.Texts, Flags: map[string][]string{}}
+	for _, name := range recordedFlags {
+		r.Flags[name] = flagtype.FlagValues(s.flags, name)
+	}
+	return r
+}
+
+// difference describes the first difference between the simulations of two checkpoints or part files, as a clause that
+// calls r "the first" and other "the second". It returns "" if they are the same simulation.
+func (r *record) difference(other *record) string {
+	switch {
+	case !slices.Equal(r.Files, other.Files):
+		return fmt.Sprintf("the model is %s in the first and %s in the second",
+			strings.Join(r.Files, " "), strings.Join(other.Files, " "))
+	case !maps.EqualFunc(r.Texts, other.Texts, bytes.Equal):
+		return "the model, or a file that it reads, was edited in between"
+	}
+	for _, name := range recordedFlags {
+		if slices.Equal(r.Flags[name], other.Flags[name]) {
+			continue
+		}
+		first := cmp.Or(strings.Join(r.Flags[name], ","), "not set")
+		second := cmp.Or(strings.Join(other.Flags[name], ","), "not set")
+		return fmt.Sprintf("--%s is %s in the first and %s in the second", name, first, second)
+	}
+	return ""
+}
+
+// The first line of a record's file is recordPrefix followed by the number of the format.
+const (
+	recordPrefix = "nines record "
+	recordFormat = 4
+)
+
+// Bytes returns the content of a checkpoint or part file, which has this layout:
+//
+//	nines record 4
+//	<SHA-256 checksum of the rest>
+//	<r as JSON>
+//	<the simulator's state>
+func (r *record) Bytes() []byte {
+	header, err := json.Marshal(r)
+	if err != nil {
+		panic(err) // Numbers and strings can always be encoded.
+	}
+	body := slices.Concat(header, []byte("\n"), r.State)
+	start := fmt.Appendf(nil, "%s%d\n%x\n", recordPrefix, recordFormat, sha256.Sum256(body))
+	return append(start, body...)
+}
+
+// ReadRecord reads a part file or a checkpoint in the current format or an older one. It returns an error if the file
+// is not a record, has a newer format, or is damaged.
+func ReadRecord(file string) (*record, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, load.Unreadable(file, err)
+	}
+	text, isRecord := bytes.CutPrefix(text, []byte(recordPrefix))
+	if !isRecord {
+		return nil, exit.Usage("Use a file written by `nines simulate` with --shard or --checkpoint.",
+			"%s is not a part file or a checkpoint of a simulation.", file)
+	}
+	formatText, text, _ := bytes.Cut(text, []byte("\n"))
+	format, err := strconv.Atoi(string(formatText))
+	if err != nil || format < 1 {
+		return nil, exit.Usage("Run the simulation that wrote it again.",
+			"%s is damaged: its first line has no valid format number.", file)
+	}
+	if format > recordFormat {
+		return nil, exit.Usage("Upgrade nines to read it.",
+			"%s was written by a newer version of nines. It has format %.20s, and this version reads formats 1 to %d.",
+			file, formatText, recordFormat)
+	}
+
+	r, ok := decodeRecord(text, format)
+	if !ok {
+		return nil, exit.Usage("Run the simulation that wrote it again.",
+			"%s is damaged: its checksum does not match.", file)
+	}
+	return r, nil
+}
+
+// decodeRecord decodes what follows the first line of a record's file: the checksum, the JSON and the simulator's
+// state. format is the number from that first line. ok is false if the text is damaged.
+func decodeRecord(text []byte, format int) (r *record, ok bool) {
+	checksum, body, _ := bytes.Cut(text, []byte("\n"))
+	if fmt.Sprintf("%x", sha256.Sum256(body)) != string(checksum) {
+		return nil, false
+	}
+	header, state, _ := bytes.Cut(body, []byte("\n"))
+	r = &record{State: state}
+	if err := json.Unmarshal(header, r); err != nil {
+		return nil, false
+	}
+	if format == 1 {
+		if err := r.readVersion1(header); err != nil {
+			return nil, false
+		}
+	}
+	r.otherVersion = format < recordFormat || r.Version != build.Name()
+	return r, true
+}
+
+// readVersion1 sets r.Flags from the JSON header of format 1, which had a field for each flag.
+func (r *record) readVersion1(header []byte) error {
+	var old struct {
+		Set        map[string]any
+		Scenario   string
+		Systems    []string
+		Mission    float64
+		At         float64
+		Horizon    float64
+		Method     string
+		Window     float64
+		Runs       int
+		UntilText  string `json:"until_text"`
+		Confidence struct{ P float64 }
+		Seed       uint64
+	}
+	if err := json.Unmarshal(header, &old); err != nil {
+		return err
+	}
+	r.Flags = map[string][]string{
+		"system": old.Systems,
+		"seed":   {strconv.FormatUint(old.Seed, 10)},
+		// Twelve digits hide the rounding error of the multiplication.
+		"confidence": {strconv.FormatFloat(100*old.Confidence.P, 'g', 12, 64) + "%"},
+	}
+	for _, name := range slices.Sorted(maps.Keys(old.Set)) {
+		r.Flags["set"] = append(r.Flags["set"], fmt.Sprintf("%s=%v", name, old.Set[name]))
+	}
+	for name, text := range map[string]string{"scenario": old.Scenario, "method": old.Method, "until": old.UntilText} {
+		if text != "" {
+			r.Flags[name] = []string{text}
+		}
+	}
+	durations := map[string]float64{"mission": old.Mission, "at": old.At, "horizon": old.Horizon, "window": old.Window}
+	for name, seconds := range durations {
+		if seconds > 0 {
+			r.Flags[name] = []string{strconv.FormatFloat(seconds, 'g', -1, 64) + "s"}
+		}
+	}
+	if old.Runs > 0 {
+		r.Flags["runs"] = []string{strconv.Itoa(old.Runs)}
+	}
+	return nil
+}

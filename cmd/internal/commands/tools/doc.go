@@ -1,0 +1,2 @@
+// Package tools has the commands fmt, lsp, nines and version.
+package tools

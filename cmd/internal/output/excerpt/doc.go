@@ -1,0 +1,2 @@
+// Package excerpt prints diagnostics with their source lines.
+package excerpt

@@ -1,0 +1,2 @@
+// Package phrase has small helpers for sentences.
+package phrase

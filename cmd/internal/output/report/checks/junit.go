@@ -1,0 +1,163 @@
+package checks
+
+import (
+	"encoding/xml"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/phrase"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/words/safe"
+	"nines/model"
+)
+
+// The elements of JUnit XML, as in version 10 of the schema of the Jenkins xUnit plugin. Each model is a suite, and
+// each requirement is a test case. A missed requirement is a failure, and an undecided one is an error. Times and dates
+// are left out, so the same result always gives the same bytes.
+type (
+	JunitSuites struct {
+		XMLName  xml.Name     `xml:"testsuites"`
+		Name     string       `xml:"name,attr"`
+		Tests    int          `xml:"tests,attr"`
+		Failures int          `xml:"failures,attr"`
+		Errors   int          `xml:"errors,attr"`
+		Suites   []junitSuite `xml:"testsuite"`
+	}
+	junitSuite struct {
+		Name     string      `xml:"name,attr"`
+		Tests    int         `xml:"tests,attr"`
+		Failures int         `xml:"failures,attr"`
+		Errors   int         `xml:"errors,attr"`
+		Skipped  int         `xml:"skipped,attr"`
+		File     string      `xml:"file,attr,omitempty"`
+		Cases    []junitCase `xml:"testcase"`
+		Out      string      `xml:"system-out,omitempty"`
+		Err      string      `xml:"system-err,omitempty"`
+	}
+	junitCase struct {
+		Name    string        `xml:"name,attr"`
+		Class   string        `xml:"classname,attr"`
+		Failure *junitProblem `xml:"failure"`
+		Error   *junitProblem `xml:"error"`
+		Out     string        `xml:"system-out,omitempty"`
+	}
+	junitProblem struct {
+		Message string `xml:"message,attr"`
+		Type    string `xml:"type,attr"`
+		Text    string `xml:",cdata"`
+	}
+)
+
+// JUnit returns the result of the check as a JUnit XML document.
+func (c *Checks) JUnit() string {
+	all := JunitSuites{Name: "nines"}
+	for i := range c.Reports {
+		s := c.Reports[i].JUnit()
+		all.Tests += s.Tests
+		all.Failures += s.Failures
+		all.Errors += s.Errors
+		all.Suites = append(all.Suites, s)
+	}
+	text, err := xml.MarshalIndent(all, "", "  ")
+	if err != nil {
+		panic(err) // these types can always be encoded
+	}
+	return xml.Header + string(text) + "\n"
+}
+
+// JUnit returns the test suite for one model. It has a test case for each requirement, and one for each error in the
+// model. With --strict, each warning is a failed test case. Otherwise the warnings go to the suite's system-err.
+func (c *Check) JUnit() junitSuite {
+	s := junitSuite{Name: strings.Join(c.InputPhrases(), ", "), Out: strings.Join(c.headerPhrases(), " · ")}
+	if c.File != "-" { // "-" is the standard input
+		s.File = safe.Text(c.File)
+	}
+	for i := range c.Requirements {
+		s.add(JUnit(&c.Requirements[i], s.Name))
+	}
+	var warnings []string
+	for _, d := range c.Diagnostics {
+		p := &junitProblem{Message: safe.Text(d.Summary), Type: d.Code, Text: safe.Text(d.Summary)}
+		if d.Help != "" {
+			p.Text += "\n" + safe.Text(d.Help)
+		}
+		p.Text += "\n" + safe.Text(d.Pos.String())
+		switch {
+		case d.Severity == model.Error:
+			s.add(junitCase{Name: safe.Text(d.Summary), Class: s.Name, Error: p})
+		case d.Severity == model.Warning && c.Strict:
+			s.add(junitCase{Name: d.Code + " " + safe.Text(d.Summary), Class: s.Name, Failure: p})
+		case d.Severity == model.Warning:
+			warnings = append(warnings, safe.Text(d.Pos.String())+": "+d.Code+" "+safe.Text(d.Summary))
+		}
+	}
+	s.Err = strings.Join(warnings, "\n")
+	return s
+}
+
+// JUnit returns the test case for a requirement in the given suite.
+// A missed requirement is a failure, and an undecided one is an error. A met one passes, with its value as the output.
+func JUnit(r *report.Requirement, suite string) junitCase {
+	test := junitCase{Name: r.DisplayText(), Class: suite}
+	// The text has the statement, the measured value with its details, and the position in the model.
+	lines := slices.Concat([]string{safe.Text(r.Text)}, valueAndDetails(r))
+	lines = append(lines, safe.Text(model.Pos(r.Position).String()))
+	problem := &junitProblem{Message: message(r), Text: strings.Join(lines, "\n")}
+	switch r.Status {
+	case model.Fail:
+		problem.Type = "requirement"
+		test.Failure = problem
+	case model.Undecided:
+		problem.Type = "undecided"
+		test.Error = problem
+	default:
+		test.Out = safe.Text(r.Measured)
+	}
+	return test
+}
+
+// add appends a test case to the suite and updates its counts.
+func (s *junitSuite) add(c junitCase) {
+	s.Cases = append(s.Cases, c)
+	s.Tests++
+	if c.Failure != nil {
+		s.Failures++
+	}
+	if c.Error != nil {
+		s.Errors++
+	}
+}
+
+// valueAndDetails returns the lines to print beside the requirement: its measured value, and then its details. The
+// lines are safe to display.
+func valueAndDetails(r *report.Requirement) []string {
+	return append([]string{safe.Text(r.Measured)}, r.CleanDetails()...)
+}
+
+// message joins the measured value, the details and the assumptions of the fix into sentences on one line, for formats
+// that have a single message.
+func message(r *report.Requirement) string {
+	lines := valueAndDetails(r)
+	if assumptions := report.FixAssumptions(r); assumptions != "" {
+		lines = append(lines, assumptions)
+	}
+	// Capitalize every sentence but the first, which may follow a colon.
+	for i := 1; i < len(lines); i++ {
+		lines[i] = phrase.UpperFirst(lines[i])
+	}
+	for i := range lines {
+		lines[i] = strings.TrimSuffix(lines[i], ".") + "."
+	}
+	return strings.Join(lines, " ")
+}
+
+// sentence returns the requirement with its verdict and its message, as in "shop.mttf >= 1y is missed: ...". It names
+// the scenario after the verdict, unless that is "".
+func sentence(r *report.Requirement, scenario string) string {
+	text := r.DisplayText() + " is " + verdict.StatusWord(r.Status)
+	if scenario != "" {
+		text += " in scenario " + safe.Text(scenario)
+	}
+	return text + ": " + message(r)
+}

@@ -1,0 +1,2 @@
+// Package diffs holds and writes the output of diff.
+package diffs

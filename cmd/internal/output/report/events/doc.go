@@ -1,0 +1,2 @@
+// Package events holds and writes stories and replays.
+package events

@@ -1,0 +1,316 @@
+package explained
+
+import (
+	"fmt"
+	"math"
+	"math/big"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/phrase"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file reports minimal cut sets ([model.Cuts]), the smallest sets of events that together make requests fail.
+// Sets of a single event are single points of failure, and are only counted here.
+
+// JointCutSets returns a table of the likeliest cut sets that have two or more events. Similar sets share a row. If no
+// set is worth a row, the table has at most a caption with the number of sets. It is empty if the service is never or
+// always down.
+func (v TargetView) JointCutSets() layout.Block {
+	c := &v.Cuts
+	switch {
+	case v.Down == 0 || v.alwaysDown() || c.Count == nil && !v.countsCutSets():
+		return layout.Block{}
+	case c.Count == nil:
+		return layout.Block{Caption: []string{"There are too many combinations of failures (minimal cut sets) to count"}}
+	}
+	if listed := v.listedCutGroups(); len(listed) > 0 {
+		return v.cutGroupTable(listed)
+	}
+	if !v.countsCutSets() {
+		return layout.Block{}
+	}
+	return layout.Block{Caption: []string{v.cutSetCount()}, Footnotes: v.approximationNotes()}
+}
+
+// countsCutSets reports whether the output says how many cut sets there are. It does if the user asked for them or
+// limited their size, and for a fault tree.
+func (v TargetView) countsCutSets() bool { return v.wantsCutSets() || v.Cuts.Order > 0 || v.FaultTree }
+
+// cutGroupTable returns the table "Combinations of failures", with a row for each of the groups.
+func (v TargetView) cutGroupTable(groups []cutGroup) layout.Block {
+	t := layout.Block{Align: "lrrr", Head: []string{"FAILURES", "PROBABILITY", v.downHead(), "IMPACT"}}
+	if v.InProbabilities() { // a fault tree or a mission, which has no yearly downtime
+		t.Head = []string{"FAILURES", "EACH", "TOGETHER", "IMPACT"}
+	}
+	// The IMPACT column is filled only if some set makes fewer than all requests fail.
+	anyPartial := slices.ContainsFunc(groups, func(k cutGroup) bool { return partialShare(k.failing) != "" })
+	for _, k := range groups {
+		impact := ""
+		if anyPartial {
+			impact = summary.FailingShare(k.failing)
+		}
+		probability, amount := v.cutGroupAmounts(k)
+		t.Rows = append(t.Rows, []string{k.text(), probability, amount, impact})
+	}
+	if v.countsCutSets() {
+		t.Footnotes = append([]string{v.cutSetCount() + "."}, v.approximationNotes()...)
+	}
+	return t.WithInlineCaption("Combinations of failures")
+}
+
+// wantsCutSets reports whether the user asked for cut sets, directly or with --all.
+func (v TargetView) wantsCutSets() bool { return v.CutsAsked || v.Complete }
+
+// listedCutGroups returns the groups of cut sets that get a row in jointCutSets, at most v.Rows of them.
+// It leaves out the groups that cause a negligible share of v.Down, unless the user asked for cut sets.
+func (v TargetView) listedCutGroups() []cutGroup {
+	joint := v.Cuts.Joint
+	minListed := report.MinShare
+	if v.InProbabilities() {
+		minListed = minCutShare
+	}
+	truncated := v.jointCutSetCount().Cmp(big.NewInt(int64(len(joint)))) > 0 // there are more sets than joint holds
+	var listed []cutGroup
+	for _, k := range groupCuts(&v.Explained.Report, joint) {
+		if len(listed) == v.Rows {
+			break
+		}
+		negligible := v.amountOf(k) < minListed*v.Down                                        // false if the amount is unknown (NaN)
+		isUnranked := math.IsNaN(v.amountOf(k)) && summary.SinglePoints(v.Explanation) != nil // the single points of failure say more
+		if (negligible || isUnranked) && !v.wantsCutSets() {
+			continue
+		}
+		// joint is sorted by probability, so a truncation can cut through only the groups that are as unlikely as its
+		// last set. The probabilities are compared as rounded text, as in groupCuts.
+		last := joint[len(joint)-1]
+		tiesWithLast := quantity.Number(k.probability) == quantity.Number(last.Probability)
+		k.mayHaveMore = truncated && tiesWithLast
+		listed = append(listed, k)
+	}
+	return listed
+}
+
+// jointCutSetCount returns the number of minimal cut sets that have two or more events.
+func (v TargetView) jointCutSetCount() *big.Int {
+	return new(big.Int).Sub(v.Cuts.Count, big.NewInt(int64(len(v.Singles))))
+}
+
+// amountOf returns the summed probability of a group of cut sets. If the output shows downtime, the sum is weighted by
+// the share of requests that fail.
+func (v TargetView) amountOf(k cutGroup) float64 {
+	if v.InProbabilities() {
+		return k.probability * float64(k.count)
+	}
+	return k.probability * float64(k.count) * k.failing
+}
+
+// cutGroupAmounts formats the two numbers in the row of a group of cut sets. Normally these are the probability of the
+// whole group and its downtime per year. For a fault tree or a mission, they are the probability of each set and of the
+// whole group. Both are "" if the probability is unknown or the service ends up down for good.
+func (v TargetView) cutGroupAmounts(k cutGroup) (probability, amount string) {
+	if math.IsNaN(k.probability) || v.endsDownForGood() {
+		return "", ""
+	}
+	// atLeast puts ">" before a number if the group may be incomplete, unless the number is only a rough estimate.
+	atLeast := func(text string) string {
+		if k.mayHaveMore && text != "" && !v.isRough() {
+			return "> " + text
+		}
+		return text
+	}
+	const digits = 2
+	if v.InProbabilities() {
+		probability = v.markIfRough(quantity.Significant(k.probability, digits))
+	} else {
+		together := k.probability * float64(k.count)
+		probability = atLeast(v.markIfRough(quantity.Significant(together, digits)))
+	}
+	return probability, atLeast(v.downText(v.amountOf(k)))
+}
+
+// cutSetCount says how many minimal cut sets there are, as in "There are 5 minimal cut sets: 2 single failures and 3
+// combinations". It mentions any limit on their size. The sentence has no period.
+func (v TargetView) cutSetCount() string {
+	c := &v.Cuts
+	text := "There are "
+	if isOne(c.Count) {
+		text = "There is "
+	}
+	text += countOf(c.Count, "minimal cut set")
+	if c.Order > 0 {
+		text += " of up to " + phrase.Plural(c.Order, "1 failure", "%d failures")
+	}
+	if len(v.Singles) > 0 {
+		text += ": " + phrase.Plural(len(v.Singles), "1 single failure", "%d single failures")
+		if v.jointCutSetCount().Sign() > 0 {
+			text += " and " + countOf(v.jointCutSetCount(), "combination")
+		}
+	}
+	return text
+}
+
+// isOne reports whether n is 1.
+func isOne(n *big.Int) bool { return n.Cmp(big.NewInt(1)) == 0 }
+
+// countOf returns n followed by the noun what, with an "s" unless n is 1.
+func countOf(n *big.Int, what string) string {
+	if !isOne(n) {
+		what += "s"
+	}
+	return n.String() + " " + what
+}
+
+// approximationNotes returns the sentences below a table of cut sets. They warn if the structure is not coherent, which
+// means that a failure can also end an outage. If the user asked for cut sets, they also compare the two classic
+// approximations with the actual probability. It returns nil if that probability is unknown, if the service ends up
+// down for good, or if there is only one cut set.
+func (v TargetView) approximationNotes() (lines []string) {
+	c := &v.Cuts
+	if math.IsNaN(v.Down) || v.endsDownForGood() {
+		return nil
+	}
+	countedAllSizes := c.Order == 0
+	hasSingleCutSet := c.Coherent && countedAllSizes && isOne(c.Count)
+	if hasSingleCutSet { // the approximations are then exact
+		return nil
+	}
+	digits := func(p float64) string { return v.markIfRough(quantity.Significant(p, 4)) }
+	rareEventSum, minCutBound := c.Sum, c.Bound // the two approximations; NaN if unknown
+	if v.wantsCutSets() && !math.IsNaN(rareEventSum) {
+		text := "Their probabilities add up to " + digits(rareEventSum) + " (the rare-event approximation)."
+		if !math.IsNaN(minCutBound) {
+			text += " The min-cut upper bound is " + digits(minCutBound) + "."
+		}
+		if slices.ContainsFunc(c.Listed, summary.IsPartial) || slices.ContainsFunc(c.Joint, summary.IsPartial) {
+			text += " The actual share of requests that fail is " + digits(v.Down) + "."
+		} else {
+			text += " The actual probability is " + digits(v.Down) + "."
+		}
+		lines = append(lines, text)
+	}
+	if !c.Coherent {
+		text := "In this model a failure can also end an outage (it is not coherent). The cut sets leave out the " +
+			"components that must be working."
+		if c.Primes != nil {
+			text += " With those, there are " + countOf(c.Primes, "prime implicant") + "."
+		}
+		lines = append(lines, text)
+	}
+	return lines
+}
+
+// paths lists the minimal path sets that the user asked for. A path set is a set of components that keeps the service
+// up as long as all of them work. If the sets were counted but not listed, the table has only a caption.
+func (v TargetView) paths() layout.Block {
+	c := &v.Cuts
+	if c.Paths == nil { // Paths counts the path sets, and Works lists them
+		return layout.Block{}
+	}
+	t := layout.Block{Align: "lr", Head: []string{"COMPONENTS", "ALL WORKING"}}
+	for _, path := range c.Works {
+		components := strings.Join(eventLabels(&v.Explained.Report, path.Parts), " + ")
+		t.Rows = append(t.Rows, []string{components, v.markIfRough(shareIfKnown(path.Probability))})
+	}
+	count := countOf(c.Paths, "minimal path set")
+	if t.Rows == nil {
+		return layout.Block{Caption: []string{count}}
+	}
+	t.Footnotes = []string{
+		safe.Text(v.Target.Name) + " is up as long as nothing in one of these sets has failed. It has " + count + ".",
+	}
+	return t.WithInlineCaption("Likeliest path sets")
+}
+
+// A cutGroup holds cut sets that differ only in the indexes of their components.
+type cutGroup struct {
+	first       string          // the events of the first set, as in "db[1] + db[2] + cache"
+	unindexed   string          // the same events without indexes, as in "2 of db + cache"
+	array       string          // the array that all events belong to; "" if there are several
+	size        int             // the number of events in each set
+	members     map[string]bool // the events that occur in any of the sets
+	probability float64         // of each set
+	failing     float64         // share of the requests that each set makes fail
+	count       int             // the number of sets
+	mayHaveMore bool            // the list was truncated, so there may be more sets
+}
+
+// text names the cut sets of the group, as in "any 2 of db x 3" or "db + cache (4 combinations)".
+func (k cutGroup) text() string {
+	switch {
+	case k.mayHaveMore:
+		return fmt.Sprintf("%s (%d or more combinations)", k.unindexed, k.count)
+	case k.count == 1:
+		return k.first
+	case k.array != "" && k.hasAllSubsets():
+		return fmt.Sprintf("any %d of %s x %d", k.size, k.array, len(k.members))
+	}
+	return fmt.Sprintf("%s (%d combinations)", k.unindexed, k.count)
+}
+
+// hasAllSubsets reports whether the group holds every way to choose k.size of its members.
+func (k cutGroup) hasAllSubsets() bool {
+	subsets := new(big.Int).Binomial(int64(len(k.members)), int64(k.size))
+	return subsets.Cmp(big.NewInt(int64(k.count))) == 0
+}
+
+// groupCuts groups the cut sets that have the same probability and, apart from indexes, the same events.
+func groupCuts(r *report.Report, cuts []model.Cut) []cutGroup {
+	var groups []cutGroup
+	index := map[string]int{}
+	for _, c := range cuts {
+		k := newCutGroup(r, c)
+		// The key holds rounded numbers, so that rounding errors do not split a group.
+		key := k.unindexed + quantity.Number(c.Probability) + partialShare(c.Failing)
+		i, known := index[key]
+		if !known {
+			i = len(groups)
+			index[key] = i
+			groups = append(groups, k)
+		}
+		groups[i].count++
+		for _, member := range report.EventNames(c.Events) {
+			groups[i].members[member] = true
+		}
+	}
+	return groups
+}
+
+// newCutGroup returns a group for c and the cut sets that differ from it only in the indexes of their components. The
+// group has a count of 0 and no members yet.
+func newCutGroup(r *report.Report, c model.Cut) cutGroup {
+	var unindexed []string // names without indexes, each once
+	counts := map[string]int{}
+	for _, e := range c.Events {
+		// GroupName replaces the name of a replica with the name of its array.
+		e.Name = summary.GroupName(e.Name, e.Cause)
+		name := r.EventLabel(e)
+		counts[name]++
+		if counts[name] == 1 {
+			unindexed = append(unindexed, name)
+		}
+	}
+	k := cutGroup{
+		first:       strings.Join(eventLabels(r, c.Events), " + "),
+		size:        len(c.Events),
+		members:     map[string]bool{},
+		probability: c.Probability,
+		failing:     c.Failing,
+	}
+	if len(unindexed) == 1 {
+		k.array = unindexed[0]
+	}
+	for i, name := range unindexed {
+		if counts[name] > 1 {
+			unindexed[i] = fmt.Sprintf("%d of %s", counts[name], name)
+		}
+	}
+	k.unindexed = strings.Join(unindexed, " + ")
+	return k
+}

@@ -1,0 +1,2 @@
+// Package explained holds and writes the output of explain.
+package explained

@@ -1,0 +1,523 @@
+package explained
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// An Explained is the output of the `explain` command. It shows why each service goes down, and which fixes would help.
+type Explained struct {
+	report.Report
+	Advised      []string // the services for which fixes were sought; nil means all
+	Explanations []model.Explanation
+	Chosen       []string        // the services that the text explains without --all; nil means all of them
+	Helpers      []string        // services that are not explained, because they are only dependencies of others
+	Verdicts     []model.Verdict // on the `survives` requirements, which name failures that a service must survive
+	Columns      []string        // the importance measures to show
+	Rows         int             // the most rows in a list of cut sets
+	CutsAsked    bool            // the user asked for cut sets, so those that hardly matter are listed too
+	Stopped      bool            // an interrupt or the time limit ended the work, so fixes may be missing
+	Story        summary.Story
+}
+
+const minGain = 0.001    // share of the downtime that an event of a fault tree must account for to be listed
+const minCutShare = 1e-5 // share of the probability of failure that a cut set must have to be listed
+
+// Document lays out the text of the report, which is the same for every width. The text explains each shown service.
+// If two services have the same results, the second only refers to the first. The text ends with the tables of calls,
+// detectors and `survives` requirements, the notes, and a suggested next command.
+func (r *Explained) Document(int) *layout.Document {
+	shown, hidden := r.splitByShown()
+	slices.SortStableFunc(shown.Explanations, func(x, y model.Explanation) int { // the chosen services first
+		return min(0, slices.Index(r.Chosen, y.Target.Name)) - min(0, slices.Index(r.Chosen, x.Target.Name))
+	})
+	shown = shown.WithCopiesMerged() // identical instances of a service appear once
+	var blocks []layout.Block
+	var values, missing []summary.Shown // the values that the text shows, and those that it reports as unknown
+	explainedAs := map[string]string{}  // the first service with each fingerprint
+	for i := range shown.Explanations {
+		v := TargetView{Explained: shown, Explanation: &shown.Explanations[i]}
+		noRenaming := func(name string) string { return name }
+		key := fingerprint(v.Explanation, noRenaming) // equal for services with the same results, causes and fixes
+		if first, repeated := explainedAs[key]; repeated {
+			blocks = append(blocks, layout.Block{Caption: []string{report.NameWithTitle(v.Target) + ":", "same results as " + first}})
+			continue
+		}
+		explainedAs[key] = safe.Text(v.Target.Name)
+		s := v.describe()
+		values = append(values, s.Shown...)
+		missing = append(missing, s.Missing...)
+		values = append(values, v.derivedValues()...)
+		blocks = append(blocks, v.blocks()...)
+	}
+	blocks = slices.Insert(blocks, min(1, len(blocks)), r.unmet()) // below the summary of the lead
+	blocks = append(blocks, r.calls(), r.detectors(), r.requirements(), r.notShown(hidden))
+	notes := shown.explanationNotes(hidden, values, missing)
+	blocks = append(blocks, r.LimitedNotes(notes), layout.NextStep(shown.nextStep()))
+
+	approximate := slices.Contains(r.System.ApproximatedCalls(), true)
+	header, legend := r.Heading(values, approximate)
+	blocks = report.WithLegend(legend, blocks...)
+	d := &layout.Document{Title: r.Model, File: r.File, Header: header, Blocks: blocks}
+	if r.Stopped {
+		d.Caveat = "PARTIAL: stopped early"
+	}
+	return d
+}
+
+// unmet returns the sentences that name the missed and the undecided requirements.
+func (r *Explained) unmet() layout.Block {
+	texts := map[model.Status][]string{}
+	for _, v := range r.Story.Verdicts {
+		texts[v.Status] = append(texts[v.Status], "`"+safe.Text(r.Story.TextOf(v.Requirement))+"`")
+	}
+	list := func(status model.Status) string {
+		all := lists.Unique(texts[status])
+		if r.Complete {
+			return lists.And(all)
+		}
+		return lists.And(lists.Few(all, report.MaxNames))
+	}
+	var lines []string
+	if texts[model.Fail] != nil {
+		lines = append(lines, "The model misses "+list(model.Fail)+".")
+	}
+	if texts[model.Undecided] != nil {
+		lines = append(lines, "Not decided: "+list(model.Undecided)+" (run nines check).")
+	}
+	return layout.Paragraphs(lines...)
+}
+
+// derivedValues returns values that stand for the amounts of the causes and the fixes, so that the header is true for
+// those amounts too.
+func (v TargetView) derivedValues() []summary.Shown {
+	var values []summary.Shown
+	if v.hasDerivedValues() {
+		rows, rest := summary.Causes(v.Budget, v.Each)
+		rows = append(rows, rest)
+		values = append(summary.Tabulate(rows, v.totalDowntime()).Shown, summary.DerivedFrom(v.amountSource()))
+		values = append(values, v.outsideServices().Shown...)
+		if outages, _ := v.Find(model.Outages); quantity.FormOf(outages) == quantity.Quiet {
+			values = append(values, summary.DerivedFrom(outages))
+		}
+	}
+	for _, alike := range v.classifyFixes().helpful {
+		fix := alike[0]
+		if !IsSimulated(fix) {
+			continue
+		}
+		amount := v.shownEffect(fix, v.savedShare(fix))
+		amount.Confidence = fix.Simulated.Confidence
+		values = append(values, summary.Shown{Value: amount, Derived: true})
+	}
+	return values
+}
+
+// splitByShown returns r with only the explanations that the text shows, and the services that it leaves out.
+// It shows the services in r.Chosen, or all of them if that is nil or --all is given.
+func (r *Explained) splitByShown() (shown *Explained, hidden []model.Target) {
+	chosen := *r
+	chosen.Explanations = nil
+	for _, x := range r.Explanations {
+		if r.Complete || r.Chosen == nil || slices.Contains(r.Chosen, x.Target.Name) {
+			chosen.Explanations = append(chosen.Explanations, x)
+		} else {
+			hidden = append(hidden, x.Target)
+		}
+	}
+	return &chosen, hidden
+}
+
+// notShown returns a line that names the hidden services and r.Helpers, which have no explanation in the text. The
+// table is empty if there are none.
+func (r *Explained) notShown(hidden []model.Target) layout.Block {
+	var names []string
+	for _, t := range hidden {
+		names = append(names, t.Name)
+	}
+	names = append(names, r.Helpers...)
+	if len(names) == 0 {
+		return layout.Block{}
+	}
+	text := "Not shown: " + safe.Text(model.JoinNames(names)) + ". Add --system NAME to explain one."
+	return layout.Paragraphs(text)
+}
+
+// infiniteRRWCode is the code of the note about an infinite risk reduction worth.
+const infiniteRRWCode = "N211"
+
+// explanationNotes returns the notes for the text. values lists the values that the text shows, and missing lists the
+// values that it reports as unknown. Most notes about the hidden services are dropped; see isRelevant.
+func (r *Explained) explanationNotes(hidden []model.Target, values, missing []summary.Shown) []model.Diagnostic {
+	rep := r.Report
+	rep.Diagnostics = nil
+	for _, d := range r.Diagnostics {
+		if r.isRelevant(d, hidden) {
+			rep.Diagnostics = append(rep.Diagnostics, d)
+		}
+	}
+	absenceNeedsNote := func(service string, m model.Measure) bool {
+		if m == model.CausesOfDowntime {
+			return slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool {
+				causesUnknown := x.Budget == nil
+				return x.Target.Name == service && causesUnknown
+			})
+		}
+		return report.ContainsMeasure(missing, service, m)
+	}
+	notes := rep.NotesAbout(values, absenceNeedsNote)
+	for i := range notes {
+		if notes[i].Code == model.Unattributed.Code() {
+			notes[i].Help = "" // the help would suggest nines explain, which is the command that is running
+		}
+	}
+	return notes
+}
+
+// isRelevant reports whether the diagnostic d belongs in the text, which omits the hidden services. It rejects:
+//   - notes about a hidden service only, except for the note on independent failures;
+//   - notes on simulation or on an infinite risk reduction worth, if the text shows no such values;
+//   - some notes on why a measure has no value, which notesAbout adds where they are needed.
+func (r *Explained) isRelevant(d model.Diagnostic, hidden []model.Target) bool {
+	switch d.Code {
+	case model.NoRecurrence.Code(), model.ComplexDeploys.Code(), model.MayNeverFail.Code():
+		// These say why a measure has no value. notesAbout adds them again if the summary lacks such a value.
+		return false
+	case summary.SimulatedCode: // it matters only if a shown service was simulated
+		return slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool { return isSimulatedExplanation(&x) })
+	case summary.IndependenceCode: // a result rests on independent failures; keep this even for a hidden service
+		return true
+	case infiniteRRWCode:
+		if !slices.Contains(r.Columns, "rrw") {
+			return false
+		}
+	}
+	// A note belongs to the service at whose declaration it points.
+	aboutHidden := slices.ContainsFunc(hidden, func(t model.Target) bool { return t.Pos == d.Pos })
+	aboutShown := slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool { return x.Target.Pos == d.Pos })
+	return aboutShown || !aboutHidden
+}
+
+// nextStep suggests the command to run next: `nines check` for a miss that no plan aims at, or else the first that
+// applies of `nines improve`, --importance and `nines eval --all`.
+func (r *Explained) nextStep() string {
+	if r.Story.Missed() != nil && r.Story.UnmetSLO() == "" {
+		return "nines check looks for fixes that meet the requirements."
+	}
+	for i := range r.Explanations {
+		v := TargetView{Explained: r, Explanation: &r.Explanations[i]}
+		if suggestion := v.improveSuggestion(); suggestion != "" {
+			return suggestion
+		}
+	}
+	// Importance measures are worth suggesting if some service has them and is neither always up nor always down.
+	ranked := slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool {
+		return x.Down > 0 && x.Down < 1 && x.Importance != nil
+	})
+	if ranked && len(r.Columns) == 0 {
+		return "--importance criticality ranks every component."
+	}
+	return "nines eval --all shows every result for this model."
+}
+
+// improveSuggestion returns a sentence that suggests `nines improve` for the service, or "" if that would not help.
+func (v TargetView) improveSuggestion() string {
+	// nines improve needs a yearly downtime to reduce, and a fix that it can write into the model.
+	hasYearlyDowntime := !v.InProbabilities() && v.Down > 0 && v.Down < 1
+	editable := slices.ContainsFunc(v.Improvements, func(i model.Improvement) bool { return i.Edits != nil })
+	if !hasYearlyDowntime || !editable {
+		return ""
+	}
+	command := "nines improve"
+	purpose := " combines fixes to reach a target."
+	// Name the service if the user did, or if there are several and no missed SLO points to one of them.
+	missesSLO := v.Story.UnmetSLO() != ""
+	ambiguous := len(v.Explanations) > 1 && !missesSLO
+	if v.Selected || ambiguous {
+		command += " --system " + summary.ShellWord(safe.Text(v.Target.Name))
+		purpose = " combines fixes."
+	}
+	switch {
+	case missesSLO:
+		return command + " finds the changes that meet the SLO."
+	case v.Down > NineNines:
+		return command + " --to " + NextNine(v.Down) + purpose
+	}
+	return ""
+}
+
+// NineNines is the unavailability of nine nines. Below it, no further nine is suggested.
+const NineNines = 1e-9
+
+// NextNine returns the availability with the next whole number of nines, such as "99.99%" if down is 0.0005.
+func NextNine(down float64) string {
+	const roundingMargin = 1e-9 // keeps a rounding error from turning 3 nines into 2.999...
+	current := -math.Log10(down)
+	nines := int(math.Floor(current+roundingMargin)) + 1
+	switch nines {
+	case 1:
+		return "90%"
+	case 2:
+		return "99%"
+	}
+	return "99." + strings.Repeat("9", nines-2) + "%"
+}
+
+// requirements lists the verdicts on the `survives` requirements, in the order of the file.
+func (r *Explained) requirements() layout.Block {
+	t := layout.Block{Align: "lll"}
+	byLine := func(a, b model.Verdict) int { return cmp.Compare(a.Requirement.Pos.Line, b.Requirement.Pos.Line) }
+	for _, v := range slices.SortedStableFunc(slices.Values(r.Verdicts), byLine) {
+		text := report.RequirementText(v.Requirement.Text, r.System.Targets[v.Requirement.Target].Name)
+		answer := "undecided"
+		switch v.Status {
+		case model.Pass:
+			answer = "met"
+		case model.Fail:
+			answer = safe.Text(verdict.SurvivalFailure(v))
+		}
+		t.Rows = append(t.Rows, []string{layout.StatusSymbol(v.Status) + " " + text, answer, r.PlaceText(v.Requirement.Pos)})
+	}
+	t.Rows = report.MergeCopyRows(t.Rows)
+	return t.WithCaption("Requirements")
+}
+
+// A TargetView is the explanation of one service, together with the report that contains it.
+type TargetView struct {
+	*Explained
+	*model.Explanation
+}
+
+// tablesWith returns all tables that explain a service, in the order of the output, from its summary to its fixes and
+// importance measures. The caller supplies the tables of causes and of cut sets. Empty tables are left out.
+func (v TargetView) tablesWith(causes, cutSets layout.Block) []layout.Block {
+	list := []layout.Block{
+		v.SummaryBlock(), causes, v.outsideServices(),
+		v.OutageCauses(), v.SensitivityTable(), cutSets, v.paths(), v.DomainLossTable(), v.OverloadTable(),
+		v.fixesTable(), v.importance(), v.importanceLegend(),
+	}
+	return slices.DeleteFunc(list, func(t layout.Block) bool { return t.Caption == nil && t.Footnotes == nil })
+}
+
+// blocks returns the tables that explain the service on the command line. If all cut sets are too rare to list, they
+// are counted below the causes on request.
+func (v TargetView) blocks() []layout.Block {
+	causes := v.Causes()
+	causes.Bars = nil // there is no room beside its columns
+	cutSets := v.JointCutSets()
+	// If no cut set is worth a row, the caption says how many there are. Turn it into a footnote of the causes.
+	if onlyCaption := cutSets.Rows == nil && cutSets.Caption != nil; onlyCaption {
+		text := strings.Join(cutSets.Caption, " ")
+		if len(v.Cuts.Joint) > 0 && !v.CutsAsked {
+			text += " (--cuts 20 lists some)"
+		}
+		causes.Footnotes = slices.Concat(causes.Footnotes, []string{text + "."}, cutSets.Footnotes)
+		cutSets = layout.Block{}
+	}
+	return v.tablesWith(causes, cutSets)
+}
+
+// SummaryBlock returns the headline of the service and the lines below it.
+func (v TargetView) SummaryBlock() layout.Block {
+	return report.SummaryBlock(v.describe(), v.Diagnostics)
+}
+
+// describe returns the summary that `nines eval` gives of the service, with some more lines. In three cases it returns
+// only a single line:
+//   - The model is a fault tree.
+//   - The service is never down.
+//   - The explanation is for the end of a mission, and the summary's headline is a measure other than reliability.
+//     If the user or the model names that mission, the summary is complete.
+func (v TargetView) describe() summary.Summary {
+	service := summary.Service{Result: v.Result}
+	options := summary.Options{Timed: v.Timed || summary.HasMission(v.System), Detail: v.Detail()}
+	if len(v.System.Nodes) > 0 { // Describe needs the dependency graph
+		service = summary.Describe(v.System, v.Result)
+	}
+	probability := v.probabilityText(v.Down) // "" if it is unknown
+	oneLine := func(answer string) summary.Summary {
+		// The total is not printed. It only tells the header how exact the answer is.
+		shown := []summary.Shown{{Service: v.Target.Name, Value: v.totalDowntime()}}
+		return summary.Summary{Subject: service.Label(), Answer: answer, Shown: shown}
+	}
+	neverDown := v.Down == 0 && v.Spread == nil && !v.isRough() // calculated exactly, not simulated
+	switch {
+	case v.FaultTree && probability != "":
+		return oneLine(probability + " probability of failure")
+	case neverDown:
+		return oneLine("never down, because nothing in the model can cause an outage")
+	}
+	s := summary.Of(service, options)
+	if mission := v.At; mission > 0 && probability != "" {
+		chance := probability + " chance of being down"
+		if summary.HasPartialFailures(v.Explanation) {
+			chance = probability + " chance that a request fails"
+		}
+		if s.Measure != model.Reliability && !options.Timed {
+			return oneLine(chance + " after " + quantity.Period(mission))
+		}
+		s.Lines = append(s.Lines, summary.Line{Label: "After " + quantity.Period(mission), Text: []string{chance}})
+	}
+	if v.Complete { // set by --all
+		v.addCompleteOutages(&s)
+	}
+	return s
+}
+
+// addCompleteOutages adds a line to s with the number of times per year that all requests fail, if that differs
+// noticeably from the number of all outages.
+func (v TargetView) addCompleteOutages(s *summary.Summary) {
+	outages, _ := v.Find(model.Outages)
+	complete, known := v.Find(model.CompleteOutages)
+	if known && math.Abs(complete.Value-outages.Value) > report.MinShare*outages.Value {
+		s.Lines = append(s.Lines, summary.Line{
+			Label:       "Complete outages",
+			Text:        []string{v.Detail().InProse(complete) + " per year"},
+			Definitions: []string{"(all requests fail, which can happen repeatedly in one outage)"},
+		})
+		s.Shown = append(s.Shown, summary.Shown{Service: v.Target.Name, Value: complete, Detail: v.Detail()})
+	}
+}
+
+// InProbabilities reports whether amounts are probabilities instead of times per year. That is the case in a fault
+// tree, and at the end of a mission.
+func (v TargetView) InProbabilities() bool { return v.FaultTree || v.isAtMissionEnd() }
+
+// isAtMissionEnd reports whether the explanation is for the end of a mission without repairs, and not for the steady
+// state. v.At is then the length of the mission.
+func (v TargetView) isAtMissionEnd() bool { return v.At > 0 }
+
+// endsDownForGood reports whether the service is permanently down in the steady state, because some components are
+// never repaired. The amounts in the explanation are then meaningless. It is false for a service that is down even
+// before anything fails (see alwaysDown).
+func (v TargetView) endsDownForGood() bool {
+	steadyStateWithoutRepair := v.Unrepaired && !v.InProbabilities()
+	certainlyDown := v.Down >= 1-model.UpTolerance // the tolerance allows for rounding errors
+	return steadyStateWithoutRepair && certainlyDown && !v.alwaysDown()
+}
+
+// totalDowntime returns the yearly downtime of the service. If it is approximate, so are all amounts derived from it.
+// The result is an exact zero if the downtime is unknown, or if the explanation is for the end of a mission.
+func (v TargetView) totalDowntime() model.Value {
+	if down, known := v.Find(model.Downtime); known && !v.isAtMissionEnd() {
+		return down
+	}
+	return model.Value{Measure: model.Downtime, Method: model.Exact}
+}
+
+// isRough reports whether the service's yearly downtime is approximate or simulated, so that the amounts derived from
+// it are too.
+func (v TargetView) isRough() bool { return quantity.FormOf(v.totalDowntime()) != quantity.Plain }
+
+// hasDerivedValues reports whether the explanation has amounts that are derived from the total downtime. It does if it
+// has a calculated probability of being down, or a list of causes.
+func (v TargetView) hasDerivedValues() bool {
+	calculated := !math.IsNaN(v.Down) && v.Spread == nil // Spread is set by a simulation
+	return calculated || v.Budget != nil
+}
+
+// derived returns x as a value of the measure m that is as accurate as the service's yearly downtime.
+func (v TargetView) derived(m model.Measure, x float64) model.Value {
+	return quantity.Derived(v.amountSource(), m, x)
+}
+
+// amountSource returns the value whose accuracy the derived amounts have. That is the yearly downtime. If the causes
+// are simulated, a part of the downtime may be far less accurate than the total, so the error counts as unknown.
+func (v TargetView) amountSource() model.Value {
+	total := v.totalDowntime()
+	if len(v.Budget) > 0 && v.Budget[0].Simulated() {
+		return model.Value{Measure: total.Measure, Value: total.Value, Method: model.Approximate}
+	}
+	return total
+}
+
+// markIfRough puts "≈" before text, a formatted amount, if the error of the service's yearly downtime is large or
+// unknown. Otherwise, or if text is "", it returns text unchanged.
+func (v TargetView) markIfRough(text string) string {
+	if text == "" || !v.isRough() || quantity.FormOf(v.amountSource()) == quantity.Quiet {
+		return text
+	}
+	return quantity.Approx(text)
+}
+
+// numberText formats a number that is derived from the total downtime.
+func (v TargetView) numberText(x float64) string {
+	if !v.isRough() {
+		return quantity.Number(x)
+	}
+	return quantity.Shown(v.derived(model.Failures /* any measure without a unit */, x))
+}
+
+// probabilityText formats a probability that is derived from the total downtime. It returns "" for NaN.
+func (v TargetView) probabilityText(p float64) string {
+	if !v.isRough() || math.IsNaN(p) {
+		return shareIfKnown(model.ProbOf(p))
+	}
+	return quantity.Shown(v.derived(report.AnyShare, p))
+}
+
+// shareIfKnown writes a probability, or returns "" if it is unknown.
+func shareIfKnown(p model.Prob) string {
+	if math.IsNaN(p.P) {
+		return ""
+	}
+	return quantity.Share(p)
+}
+
+// downText formats p, a probability of being down, as a time per year. For a fault tree or a mission, it formats p as
+// a probability. It returns "" if p is unknown, if the service ends up permanently down, or if the total downtime is
+// known too imprecisely (see [summary.Cause.Amounts]).
+func (v TargetView) downText(p float64) string {
+	switch {
+	case v.endsDownForGood():
+		return ""
+	case v.InProbabilities() || math.IsNaN(p):
+		return v.probabilityText(p)
+	}
+	// Borrow the formatting of a cause of downtime. Amounts returns its time and its share.
+	text, _ := summary.Cause{Cost: model.Cost{Down: p * v.Target.Year()}}.Amounts(v.amountSource())
+	return text
+}
+
+// ShareText formats a share of the downtime as a percentage, in the same way as the share of a cause. The precision
+// depends on how exact the total downtime is.
+func (v TargetView) ShareText(share float64) string {
+	// Down is only a placeholder, because the time that Amounts returns is not used.
+	_, text := summary.Cause{Cost: model.Cost{Share: share, Down: 1}}.Amounts(v.amountSource())
+	return text
+}
+
+// downHead returns the heading for a column of downtimes: "PROBABILITY" for a fault tree or a mission, and otherwise
+// "DOWN/YEAR".
+func (v TargetView) downHead() string {
+	if v.InProbabilities() {
+		return "PROBABILITY"
+	}
+	return "DOWN/YEAR"
+}
+
+// eventLabels returns the names of events for people, safe to print.
+func eventLabels(r *report.Report, events []model.Event) []string {
+	var labels []string
+	for _, e := range events {
+		labels = append(labels, r.EventLabel(e))
+	}
+	return labels
+}
+
+// isSimulatedExplanation reports whether the downtime or the distributions of x come from a simulation.
+func isSimulatedExplanation(x *model.Explanation) bool {
+	down, _ := x.Find(model.Unavailability)
+	return x.Spread != nil || down.Method == model.Simulated
+}

@@ -1,0 +1,2 @@
+// Package plans holds and writes the output of improve.
+package plans

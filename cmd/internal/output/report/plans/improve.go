@@ -1,0 +1,631 @@
+package plans
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/judge"
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/phrase"
+	"nines/cmd/internal/output/plots"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/explained"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file writes the output of `nines improve`. For each service it shows a [model.Plan], the list of changes that
+// take the service to an availability goal.
+
+// An Improved is the output of the command `nines improve`.
+type Improved struct {
+	report.Report
+	Plans   []model.Plan
+	Written string // the file to which the changed model was written; "" for none
+}
+
+// requiredMark is in front of a change without which the target cannot be reached.
+const requiredMark = "*"
+
+// Document returns a summary and a table of steps for each plan, followed by the notes and a suggested next command.
+func (r *Improved) Document(int) *layout.Document {
+	var blocks []layout.Block
+	budgetUsed := func(p model.Plan) float64 {
+		if p.Reached && p.Steps == nil {
+			return 0
+		}
+		return p.Before.Value / p.Allowed
+	}
+	worstFirst := func(a, b model.Plan) int { return cmp.Compare(budgetUsed(b), budgetUsed(a)) }
+	for _, p := range slices.SortedStableFunc(slices.Values(r.Plans), worstFirst) {
+		blocks = append(blocks, r.planBlocks(&p)...)
+	}
+	if r.Written != "" {
+		blocks = append(blocks, layout.Paragraphs(r.savedText()))
+	}
+	blocks = append(blocks, r.LimitedNotes(r.planNotes()), layout.NextStep(r.nextStep()))
+	header := append(r.InputPhrases(), r.exactness())
+	return &layout.Document{Title: r.Model, File: r.File, Header: header, Blocks: blocks}
+}
+
+// planBlocks returns the summary of a plan, the table of its steps, and a separate block with that table's footnotes.
+func (r *Improved) planBlocks(p *model.Plan) []layout.Block {
+	headline := r.SummaryBlock(p)
+	if len(summary.Optimistic(r.Diagnostics)) > 0 {
+		headline.Caption = append(headline.Caption, "(may be optimistic: see --all)")
+	}
+	steps := r.Steps(p)
+	legend := layout.Paragraphs(steps.Footnotes...)
+	steps.Footnotes = nil
+	return []layout.Block{headline, steps, legend}
+}
+
+// exactness returns the phrase of the header that says how exact the plans are.
+func (r *Improved) exactness() string {
+	var shown []summary.Shown
+	for i := range r.Plans {
+		p := &r.Plans[i]
+		for _, v := range []model.Value{p.Before, p.After} {
+			if isMarkedPlan(p) {
+				v = model.Value{Measure: v.Measure, Method: model.Approximate, Value: v.Value}
+			}
+			shown = append(shown, summary.Shown{Value: v})
+		}
+		if w := p.Windows; w != nil {
+			shown = append(shown, summary.Shown{Value: w.Before}, summary.Shown{Value: w.After})
+		}
+	}
+	return cmp.Or(summary.AccuracyOf(shown).Phrase(), "exact for these inputs")
+}
+
+// planNotes returns the notes for the values of the plans. One of the routine notes names the simulated plans.
+func (r *Improved) planNotes() []model.Diagnostic {
+	var shown []summary.Shown
+	var simulated []string
+	for i := range r.Plans {
+		p := &r.Plans[i]
+		shown = append(shown,
+			summary.Shown{Service: p.Target.Name, Value: p.Before},
+			summary.Shown{Service: p.Target.Name, Value: p.After})
+		if isRoughPlan(p) && p.Method() == model.Simulated {
+			simulated = append(simulated, p.Target.Name)
+		}
+	}
+	report := r.Report
+	if simulated != nil {
+		report.Diagnostics = append(slices.Clip(r.Diagnostics), model.Diagnostic{
+			Severity: model.Note,
+			Code:     summary.SimulatedCode,
+			Summary: "The plan for " + model.JoinNames(simulated) + " may miss small savings: " +
+				"the solver has no reliable result for it, so the downtimes are simulated.",
+			Help: r.confirmationHelp(),
+		})
+	}
+	ignoreMissingValues := func(string, model.Measure) bool { return false }
+	return report.NotesAbout(shown, ignoreMissingValues)
+}
+
+// savedText says where the changed model was written, and which values from the command line it contains.
+func (r *Improved) savedText() string {
+	text := "Saved the model with these changes as " + safe.Text(r.Written) + "."
+	var flags []string
+	if r.Scenario != "" {
+		flags = append(flags, "--scenario")
+	}
+	if len(r.Set) > 0 {
+		flags = append(flags, "--set")
+	}
+	if flags != nil {
+		text += " It includes the values from " + model.JoinNames(flags) + "."
+	}
+	return text
+}
+
+// nextStep suggests what the user can do next. The first plan that is unfinished or misses its goal decides the
+// suggestion. If all plans reach their goals, it suggests a command or flag that builds on them.
+func (r *Improved) nextStep() string {
+	changing := 0 // plans that have steps
+	for _, p := range r.Plans {
+		if p.Partial {
+			return "run the command again with more time, to finish the search."
+		}
+		if p.Undecided != "" {
+			return "complete the model, and run this command again."
+		}
+		if p.Breaks != nil {
+			return "relax " + report.QuotedRequirements(p.Breaks) + ", or lower the target with --to."
+		}
+		if !p.Reached {
+			return "lower the target with --to, or add your own change as a `scenario`."
+		}
+		if len(p.Steps) > 0 {
+			changing++
+		}
+	}
+	switch {
+	case r.Written != "":
+		return "nines eval " + safe.Text(r.Written) + " shows the results for the changed model."
+	case changing > 1:
+		return "--system NAME --write FILE saves the model with one of these plans."
+	case changing == 1:
+		return "--write FILE saves the model with these changes."
+	case len(r.Plans) > 0 && r.Plans[0].StillMissed != nil:
+		return "nines check looks for fixes."
+	case len(r.Plans) > 0: // the goals are met without changes, so suggest a higher one if that makes sense
+		if unavailability := r.Plans[0].Before.Value; unavailability > explained.NineNines {
+			return "--to " + explained.NextNine(unavailability) + " finds the changes for a higher target."
+		}
+	}
+	return "nines explain shows the causes of downtime."
+}
+
+// confirmationHelp says how to confirm a simulated plan. It is "" if no model was written and no plan reaches its goal
+// with changes.
+func (r *Improved) confirmationHelp() string {
+	hasChanges := func(p model.Plan) bool { return p.Reached && len(p.Steps) > 0 }
+	switch {
+	case r.Written != "":
+		return "Confirm it with `nines simulate " + safe.Text(r.Written) + "`."
+	case slices.ContainsFunc(r.Plans, hasChanges):
+		return "Save the plan with `--write FILE`, and confirm it with `nines simulate FILE`."
+	}
+	return ""
+}
+
+// isRoughPlan reports whether the numbers of a plan are approximate or simulated.
+func isRoughPlan(p *model.Plan) bool {
+	return quantity.FormOf(p.Before) != quantity.Plain || quantity.FormOf(p.After) != quantity.Plain
+}
+
+// isMarkedPlan reports whether the numbers of a plan need a mark, because their error is large or unknown.
+func isMarkedPlan(p *model.Plan) bool {
+	isMarked := func(v model.Value) bool {
+		return quantity.FormOf(v) != quantity.Plain && quantity.FormOf(v) != quantity.Quiet
+	}
+	return isMarked(p.Before) || isMarked(p.After)
+}
+
+// markFor puts "≈" before text, a number of the plan p, if the plan needs that mark.
+func markFor(p *model.Plan, text string) string {
+	if isMarkedPlan(p) {
+		return quantity.Approx(text)
+	}
+	return text
+}
+
+// yearlyDowntime writes the downtime per year that an unavailability means for the service of a plan.
+func yearlyDowntime(p *model.Plan, down float64) string {
+	// Target.Year is the number of seconds in a year that fall within the service hours.
+	return planDuration(p, down*p.Target.Year())
+}
+
+// planDuration formats a time that is derived from a plan. It marks the time as approximate if the plan's results are.
+func planDuration(p *model.Plan, seconds float64) string {
+	if isRoughPlan(p) && seconds > 0 {
+		return markFor(p, quantity.DecimalDuration(seconds, 3)) // three digits, to compare with the budget
+	}
+	return quantity.Duration(seconds)
+}
+
+// planAvailability formats the availability for the unavailability down. It marks it as approximate if the plan's
+// results are.
+func planAvailability(p *model.Plan, down float64) string {
+	return markFor(p, quantity.Share(model.ProbOf(down).Not()))
+}
+
+// goalText writes the availability that a plan is meant to reach, or its requirement on windows.
+func goalText(p *model.Plan) string {
+	if p.Windows != nil {
+		return "`" + report.RequirementText(p.Windows.Requirement.Text, p.Target.Name) + "`"
+	}
+	return quantity.ShortShare(model.ProbOf(p.Allowed).Not())
+}
+
+// errorBudgetText writes the downtime per year that the goal of a plan allows.
+func errorBudgetText(p *model.Plan) string {
+	return quantity.Duration(p.Allowed * p.Target.Year())
+}
+
+// SummaryBlock returns the headline of a plan, and the sentences below it. They compare the downtime before and after the
+// changes with the error budget. Where it applies, they also give the prices, the requirements that would break, the
+// limits of the search, and the remaining causes.
+func (r *Improved) SummaryBlock(p *model.Plan) layout.Block {
+	sentences := []string{downtimeAgainstBudget(p)}
+	if p.WindowMiss != nil {
+		sentences = append(sentences, windowMissText(p))
+	}
+	sentences = append(sentences, r.searchRemarks(p)...)
+	sentences = append(sentences, phrase.WithoutEmpty(withoutVendorText(p))...)
+	if p.SkippedVendors != nil {
+		sentences = append(sentences, "A second vendor for "+safe.Text(model.JoinNames(p.SkippedVendors))+
+			" may shorten the plan, but is a last resort unless you run `nines improve --fewest`.")
+	}
+	sentences = append(sentences, requirementRemarks(p)...)
+	if p.Partial {
+		sentences = append(sentences, "The search was stopped early, so these are only the changes found so far.")
+	}
+	if len(p.Open) > 0 { // changes whose effect is unknown
+		sentences = append(sentences, explained.LeftOutText(&r.Report, p.Open))
+	}
+	if causes := r.remainingCauses(p); causes != "" {
+		sentences = append(sentences, causes)
+	}
+	return layout.Block{Caption: []string{report.NameWithTitle(p.Target) + ":", r.outcome(p)}, Footnotes: sentences}
+}
+
+// requirementRemarks returns sentences on the other requirements: those that have restricted a plan, and those that it
+// leaves missed. The outcome names those that keep it from its goal.
+func requirementRemarks(p *model.Plan) (sentences []string) {
+	if p.Obstacles != nil && p.Breaks == nil {
+		sentences = append(sentences, "Another plan was ruled out, because it would break "+report.QuotedRequirements(p.Obstacles)+".")
+	}
+	missed := lists.Filter(p.StillMissed, func(text string) bool { return !slices.Contains(p.Breaks, text) })
+	switch {
+	case missed == nil:
+		return sentences
+	case !judge.SeemsReached(p) && p.Breaks == nil && p.Steps != nil: // Such steps may break what is met today.
+		return append(sentences, "With the changes, the model would also miss "+report.QuotedRequirements(missed)+".")
+	}
+	return append(sentences, "The model would still miss "+report.QuotedRequirements(missed)+". Run `nines check` for fixes.")
+}
+
+// downtimeAgainstBudget returns a sentence that compares the yearly downtime before and after the steps of a plan with
+// the error budget.
+func downtimeAgainstBudget(p *model.Plan) string {
+	before := yearlyDowntime(p, p.Before.Value)
+	after := yearlyDowntime(p, p.After.Value)
+	budget := errorBudgetText(p)
+	switch {
+	case p.Windows != nil && len(p.Steps) == 0:
+		return fmt.Sprintf("The share of good windows is %s.", quantity.InProse(p.Windows.Before))
+	case p.Windows != nil:
+		const format = "With the changes below, the share of good windows rises from %s to %s, " +
+			"and downtime falls from %s to %s per year."
+		return fmt.Sprintf(format, quantity.InProse(p.Windows.Before), quantity.InProse(p.Windows.After), before, after)
+	case len(p.Steps) == 0:
+		return fmt.Sprintf("Downtime is %s per year; the budget is %s.", before, budget)
+	case p.Reached:
+		return fmt.Sprintf("Downtime falls from %s to %s per year; the budget is %s.", before, after, budget)
+	}
+	const format = "With the changes below, downtime would fall from %s to %s per year; the budget is %s."
+	return fmt.Sprintf(format, before, after, budget)
+}
+
+// withoutVendorText says how far the other changes get, if a plan resorts to a second vendor. Otherwise it returns "".
+func withoutVendorText(p *model.Plan) string {
+	if p.WithoutVendor == nil || !summary.PlanNeedsProvider(p) {
+		return ""
+	}
+	best := planAvailability(p, p.WithoutVendor.Value)
+	if p.Windows != nil {
+		best = quantity.InProse(*p.WithoutVendor) + " good windows"
+	}
+	return "Without a second vendor, the changes tried reach " + best + " at best."
+}
+
+// searchRemarks returns the sentences, if any, that qualify the result of the search. For a plan that reaches its goal,
+// they give its prices or say that a better plan may exist. For any other plan, they say what stood in the way.
+func (r *Improved) searchRemarks(p *model.Plan) []string {
+	if p.Reached {
+		switch {
+		case len(p.Steps) > 0 && p.Priced:
+			return r.prices(p)
+		case len(p.Steps) > 0 && judge.MayBeMetAlready(p):
+			return []string{"Without changes, the downtime is too close to the budget to tell whether it meets the target."}
+		case len(p.Steps) > 1 && !p.Proven:
+			return []string{"The search was not exhaustive, so fewer changes may be enough."}
+		}
+		return nil
+	}
+	switch {
+	case p.Undecided != "":
+		return []string{safe.Text("This is undecided: " + p.Undecided + ". " + p.Help)}
+	case p.Breaks != nil && p.Priced && p.Cost != 0:
+		return []string{"The running cost would go " + r.costChange(p) + "."}
+	case p.Breaks == nil && !p.Proven && p.Windows == nil:
+		return []string{"Some changes were not calculated, or only roughly, so a plan may still exist."}
+	}
+	return nil
+}
+
+// outcome returns a phrase that says whether the goal of a plan can be reached, as in "reaching 99.9 % takes 2
+// changes". It includes any change in monthly cost. It calls a goal out of reach only if the search was exhaustive.
+func (r *Improved) outcome(p *model.Plan) string {
+	goal := goalText(p)
+	switch {
+	case p.Reached && len(p.Steps) == 0:
+		return "already meets " + goal
+	case p.Reached:
+		return "reaching " + goal + " takes " + r.effortText(p)
+	case p.Undecided != "" && len(p.Steps) == 0:
+		return "may or may not meet " + goal
+	case p.Undecided != "":
+		return "reaching " + goal + " takes at least " + r.effortText(p)
+	case p.Breaks != nil:
+		return "the plan found for " + goal + " would break " + safe.Text(model.JoinNames(p.Breaks))
+	case !p.Proven:
+		return "no plan was found that reaches " + goal
+	case len(p.Steps) == 0:
+		return "none of the changes tried brings it closer to " + goal
+	}
+	return goal + " is out of reach with the changes tried"
+}
+
+// effortText says what the steps of a plan take, as in "2 changes and 300 USD more per month" or "at least 3 changes".
+func (r *Improved) effortText(p *model.Plan) string {
+	changes := phrase.Plural(len(p.Steps), "1 change", "%d changes")
+	fewestPossible := p.Proven && !p.Priced && !p.VendorsLast // an exhaustive search minimized the number of changes
+	switch {
+	case p.Priced && p.Cost > 0:
+		return changes + " and " + r.Money(p.Cost) + " more per month"
+	case p.Priced && p.Cost < 0:
+		return changes + " and saves " + r.Money(-p.Cost) + " per month"
+	case fewestPossible && len(p.Steps) > 1:
+		return "at least " + changes
+	}
+	return changes
+}
+
+// prices returns the sentences about the cost of a plan that reaches its goal. The first gives the monthly running
+// cost before and after. Others follow if only some of the changes have a price, and if a cheaper plan may exist.
+func (r *Improved) prices(p *model.Plan) (sentences []string) {
+	if p.Cost == 0 {
+		sentences = append(sentences, "The known running cost stays at "+r.Money(monthlyCost(p))+" per month.")
+	} else {
+		sentences = append(sentences, "The running cost goes "+r.costChange(p)+".")
+	}
+	unpriced := 0
+	for _, s := range p.Steps {
+		if !summary.HasPrice(s) {
+			unpriced++
+		}
+	}
+	if unpriced > 0 && unpriced < len(p.Steps) {
+		text := phrase.Plural(unpriced, "1 of the changes has no price.", "%d of the changes have no price.")
+		using := " Using only changes that have a price"
+		if p.VendorsLast {
+			using += " and need no second vendor"
+		}
+		if p.Bought > p.Allowed || p.Windows != nil {
+			text += using + " reaches " + planAvailability(p, p.Bought) + " at best."
+		}
+		sentences = append(sentences, text)
+	}
+	if !p.Proven {
+		sentences = append(sentences, "The search was not exhaustive, so a cheaper plan may exist.")
+	}
+	return sentences
+}
+
+// monthlyCost returns the running cost without the changes of a plan.
+func monthlyCost(p *model.Plan) float64 { return p.Target.Money.Running * model.Month }
+
+// costChange returns a phrase such as "from 950 to 1,850 EUR per month".
+func (r *Improved) costChange(p *model.Plan) string {
+	return "from " + quantity.Money(monthlyCost(p)) + " to " + r.Money(monthlyCost(p)+p.Cost) + " per month"
+}
+
+// Money writes an amount in the currency of the model.
+func (r *Improved) Money(x float64) string {
+	return strings.TrimSpace(quantity.Money(x) + " " + r.Currency())
+}
+
+// remainingCauses returns a sentence with the three largest causes of the downtime that a plan leaves, and their
+// downtime per year. It is "" if they are unknown.
+func (r *Improved) remainingCauses(p *model.Plan) string {
+	const maxListed = 3
+	rows, _ := summary.Causes(p.Left, false /* listAll */) // p.Left holds the causes of the remaining downtime
+	var causes []string
+	for _, c := range rows[:min(len(rows), maxListed)] {
+		causes = append(causes, yearlyDowntime(p, c.Share*p.After.Value)+" from "+safe.Text(r.Names().CausePhrase(c)))
+	}
+	if causes == nil {
+		return ""
+	}
+	return "Largest remaining causes: " + strings.Join(causes, ", ") + "."
+}
+
+// Steps lists the changes of a plan, each with what it saves on top of those above it. It is empty if there are none.
+// A row also has the remaining downtime, the price if the plan uses prices, and a mark if the goal needs that change.
+// Footnotes explain the marks and the assumptions.
+func (r *Improved) Steps(p *model.Plan) layout.Block {
+	if len(p.Steps) == 0 {
+		return layout.Block{}
+	}
+	downtimeHead := "DOWNTIME AFTER"
+	if p.Priced {
+		downtimeHead = "AFTER" // to make room for the prices
+	}
+	costHead := cmp.Or(r.Currency(), "COST") + "/MONTH"
+	t := layout.Block{Align: "lrrrrl", Head: []string{"", "SAVES/YEAR", downtimeHead, costHead, "BREAK-EVEN", ""}}
+	anyBreakEven := false
+	for _, s := range p.Steps {
+		mark := "  "
+		if s.Needed {
+			mark = requiredMark + " "
+		}
+		cost, breakEven := stepPrice(p, &s)
+		anyBreakEven = anyBreakEven || breakEven != ""
+		t.Rows = append(t.Rows, []string{
+			mark + explained.Action(&r.Report, s.Improvement),
+			planDuration(p, s.Saved),
+			yearlyDowntime(p, s.Unavailability),
+			cost,
+			breakEven,
+			r.PlaceText(s.Subject.Pos),
+		})
+	}
+	t.Footnotes = r.stepFootnotes(p, anyBreakEven)
+	return t.DropEmptyColumns()
+}
+
+// stepFootnotes returns the lines below the steps of a plan. anyBreakEven says that some step has a BREAK-EVEN price.
+func (r *Improved) stepFootnotes(p *model.Plan, anyBreakEven bool) []string {
+	var lines []string
+	if slices.ContainsFunc(p.Steps, func(s model.Step) bool { return s.Needed }) {
+		legend := requiredMark + " Required: without it, no mix of the other changes tried reaches " + goalText(p) + "."
+		lines = append(lines, legend)
+	}
+	if anyBreakEven {
+		lines = append(lines, "A change pays off if an hour of downtime costs you more than its BREAK-EVEN.")
+	}
+	// For a long plan, also say how far its first half gets.
+	if p.Reached && len(p.Steps) > 4 {
+		half := len(p.Steps) / 2
+		reached := planAvailability(p, p.Steps[half-1].Unavailability)
+		lines = append(lines, fmt.Sprintf("The first %d changes alone reach %s.", half, reached))
+	}
+	var changes []model.Improvement
+	for _, s := range p.Steps {
+		changes = append(changes, s.Improvement)
+	}
+	lines = append(lines, explained.StormWarnings(changes)...)
+	if r.Command != "improve" { // other commands show plans too, but only improve suggests flags
+		return append(lines, explained.AdviceAssumptions(changes, explained.NoFlagHint)...)
+	}
+	sentences := explained.AdviceAssumptions(changes, " (--takeover)") // names the flag that sets the failover time
+	sentences = append(sentences, "--keep NAME excludes a component that you cannot change.")
+	return append(lines, strings.Join(sentences, " "))
+}
+
+// stepPrice writes the monthly cost of a step, and the cost of an hour of downtime above which the step pays off.
+// A step without a price costs "unknown" if it is a purchase, and otherwise "effort".
+// breakEven is set only for a step that saves downtime and has a price of 0 or more.
+// Both results are "" if the plan does not use prices.
+func stepPrice(p *model.Plan, s *model.Step) (cost, breakEven string) {
+	hasPrice := summary.HasPrice(*s)
+	switch {
+	case !p.Priced:
+		return "", ""
+	case !hasPrice && summary.IsPurchase(s.Change):
+		return "unknown", ""
+	case !hasPrice:
+		return "effort", ""
+	case s.Cost < 0:
+		return "-" + quantity.Money(-s.Cost), ""
+	}
+	if s.Saved > 0 {
+		breakEven = markFor(p, quantity.Money(phrase.ThreeDigits(s.PaysFrom()))+"/h")
+	}
+	return "+" + quantity.Money(s.Cost), breakEven
+}
+
+// Chart shows how the downtime falls with each step of a plan.
+func (r *Improved) Chart(p *model.Plan) *chart.Table {
+	words := plots.PlanWords{Outcome: r.outcome(p)}
+	for _, s := range p.Steps {
+		words.Actions = append(words.Actions, explained.Action(&r.Report, s.Improvement))
+		if p.Priced {
+			words.Prices = append(words.Prices, r.priceLabel(p, &s))
+		}
+	}
+	g := plots.Plan(plots.Design{Source: r.Phrases(), System: r.System}, p, words)
+	if p.StillMissed != nil {
+		g.SetAlert("Missed with this plan: " + strings.Join(p.StillMissed, "; ") + ".")
+	}
+	return g
+}
+
+// priceLabel returns the cost of a step in the chart of a plan that uses prices. A step without
+// a price has an unknown price if it is a purchase, and otherwise costs engineering effort.
+func (r *Improved) priceLabel(p *model.Plan, s *model.Step) string {
+	switch {
+	case summary.HasPrice(*s):
+		cost, _ := stepPrice(p, s)
+		return strings.TrimSpace(cost+" "+r.Currency()) + "/mo"
+	case summary.IsPurchase(s.Change):
+		return "price unknown"
+	}
+	return "engineering effort"
+}
+
+type JsonImproved struct {
+	report.Report
+	Plans []plan `json:"plans"` // a plan for each service or system that has a target
+}
+type plan struct {
+	Name           string               `json:"name"`                                // the name of the service or system
+	To             float64              `json:"to" schema:"probability"`             // the availability to reach
+	Allowed        float64              `json:"allowed" schema:"probability"`        // the unavailability that the target allows
+	Before         float64              `json:"before" schema:"probability"`         // the unavailability without changes
+	Unavailability float64              `json:"unavailability" schema:"probability"` // the unavailability after all changes
+	Method         model.Method         `json:"method" schema:"method"`              // how before and unavailability were obtained
+	Reached        bool                 `json:"reached"`                             // true if the changes reach the target
+	Undecided      string               `json:"undecided,omitempty"`                 // why reached is false although the unavailability meets the target
+	Proven         bool                 `json:"proven"`                              // the search was exhaustive among the changes that nines tries
+	Cost           *float64             `json:"cost,omitempty"`                      // added cost per month of all changes; absent if prices are not used
+	Changes        []report.Step        `json:"changes"`                             // the changes to make
+	Softenable     []string             `json:"softenable,omitempty"`                // dependencies for which --soften would save much downtime
+	StillMissed    []string             `json:"still_missed,omitempty"`              // the requirements that no plan aims for, and that are missed after all changes
+	Obstacles      []string             `json:"obstacles,omitempty"`                 // the met requirements that rule out the first choice of the search
+	Partial        bool                 `json:"partial,omitempty"`                   // the search was interrupted
+	Windows        *windowGoal          `json:"windows,omitempty"`                   // the requirement on a share of good windows that the plan aims for; allowed is 1 if there is no other target
+	WindowMiss     *report.MeasureValue `json:"window_miss,omitempty"`               // the simulated share of windows that would miss the target after all changes; at is the length of a window
+	InTheWay       []left               `json:"in_the_way,omitempty"`                // the causes of the remaining downtime, if the target is not reached
+}
+type windowGoal struct {
+	Requirement string  `json:"requirement"`                 // the requirement as text
+	Before      float64 `json:"before" schema:"probability"` // the simulated share of good windows without changes
+	After       float64 `json:"after" schema:"probability"`  // the simulated share of good windows after all changes
+}
+type left struct {
+	Name     string  `json:"name"`                     // the stable identifier of the cause
+	Cause    string  `json:"cause" schema:"cause"`     // the kind of cause
+	Downtime float64 `json:"downtime" schema:"amount"` // the downtime that remains from this cause, in seconds per year
+}
+
+// JSON returns the report and its plans as JSON.
+func (r *Improved) JSON() string {
+	out := JsonImproved{Report: r.Report, Plans: []plan{}}
+	for _, p := range r.Plans {
+		entry := plan{
+			Name:           p.Target.Name,
+			To:             1 - p.Allowed,
+			Allowed:        p.Allowed,
+			Before:         p.Before.Value,
+			Unavailability: p.After.Value,
+			Method:         p.Method(),
+			Reached:        p.Reached,
+			Undecided:      p.Undecided,
+			Proven:         p.Proven,
+			Changes:        report.NewSteps(&p),
+			Softenable:     p.Softenable,
+			StillMissed:    p.StillMissed,
+			Obstacles:      p.Obstacles,
+			Partial:        p.Partial,
+		}
+		if w := p.Windows; w != nil {
+			entry.Windows = &windowGoal{Requirement: w.Requirement.Text, Before: w.Before.Value, After: w.After.Value}
+		}
+		if p.WindowMiss != nil {
+			missed := report.NewValue(*p.WindowMiss)
+			entry.WindowMiss = &missed
+		}
+		if p.Priced {
+			entry.Cost = &p.Cost
+		}
+		for _, c := range p.Left { // the causes of the remaining downtime
+			if !math.IsNaN(c.Down) {
+				entry.InTheWay = append(entry.InTheWay, left{Name: c.Name, Cause: c.Cause, Downtime: c.Down})
+			}
+		}
+		out.Plans = append(out.Plans, entry)
+	}
+	return report.ToJSON(out)
+}
+
+// windowMissText returns a sentence on how often the goal of a plan would be missed. The plan must have a WindowMiss.
+func windowMissText(p *model.Plan) string {
+	lead := "The target is "
+	if len(p.Steps) > 0 {
+		lead = "With the changes, the target is "
+	}
+	return lead + summary.MissedWindows(*p.WindowMiss, quantity.Brief) + " (simulated)."
+}

@@ -1,0 +1,33 @@
+package sweeps
+
+import (
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/plots"
+)
+
+// Chart draws the first measure of the sweep against its first param. With two params, it shows only the main service
+// among those that they affect.
+func (s *Sweep) Chart() *chart.Curves {
+	services, unaffected := s.shownServices(s.Measures[0])
+	if len(s.Varied) > 1 {
+		services = services[:1]
+		unaffected = nil
+	}
+	drawn := plots.Sweep{
+		Design:          plots.Design{Source: s.Phrases(), System: s.System},
+		Measure:         s.Measures[0],
+		Currency:        s.pooled().Currency(),
+		Note:            s.unaffectedNote(unaffected),
+		VariesThreshold: s.variesThreshold,
+	}
+	for _, v := range s.Varied {
+		drawn.Params = append(drawn.Params, plots.SweptParam{Name: v.Name, Written: v.Written, Axis: v.Axis, Places: v.Places})
+	}
+	for _, name := range services {
+		service := plots.SweptService{Name: name, Options: s.options(name), Cheapest: s.cheapestPoint(name)}
+		drawn.Services = append(drawn.Services, service)
+	}
+	g := drawn.Chart()
+	g.SetAlert(s.misses())
+	return g
+}

@@ -1,0 +1,2 @@
+// Package sweeps holds and writes the output of sweep.
+package sweeps

@@ -1,0 +1,78 @@
+package sweeps
+
+import (
+	"slices"
+
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
+	"nines/model"
+)
+
+// shownServices returns the services for a table or a chart of some measures, and the main services that it leaves out
+// because the params do not affect them. A sweep that was read from JSON shows all its services.
+func (s *Sweep) shownServices(measures ...model.Measure) (shown, unaffected []string) {
+	var evaluated []string
+	results := map[string][]report.Result{} // by service and point
+	for _, r := range s.pooled().Results {
+		if results[r.Name] == nil {
+			evaluated = append(evaluated, r.Name)
+		}
+		results[r.Name] = append(results[r.Name], r)
+	}
+	if s.Complete || s.System == nil {
+		main := lists.Filter(s.Subjects.Services, func(name string) bool { return results[name] != nil })
+		return lists.Unique(append(main, evaluated...)), nil
+	}
+	return s.Subjects.Swept(evaluated, func(name string) bool {
+		all := results[name]
+		verdicts := lists.UniqueBy(s.Points, func(p Point) model.Status { return p.verdictOn(name).Status })
+		differs := func(r report.Result) bool { return !sameValues(r.Measures, all[0].Measures, measures) }
+		return len(all) < len(s.Points) || len(verdicts) > 1 || slices.ContainsFunc(all, differs)
+	})
+}
+
+// sameValues reports whether two results agree in some measures, apart from rounding errors. The points of a sweep share
+// one simulation of a service that is the same in all of them, so its values agree too.
+func sameValues(a, b report.Measures, measures []model.Measure) bool {
+	for _, m := range measures {
+		x, hasX := a.Find(m)
+		y, hasY := b.Find(m)
+		if m.NearOne() {
+			x, y = x.Not(), y.Not()
+		}
+		isSame := x.Value == y.Value || quantity.Finite(y.Value) && quantity.Same(x.Value, y.Value)
+		if hasX != hasY || !isSame {
+			return false
+		}
+	}
+	return true
+}
+
+// unaffectedNote returns a sentence on the services that the params do not affect, or "" if there are none.
+func (s *Sweep) unaffectedNote(services []string) string {
+	if len(services) == 0 {
+		return ""
+	}
+	names := s.pooled().Names()
+	var phrases []string
+	for _, name := range services {
+		phrases = append(phrases, names.Phrase(name))
+	}
+	return "Not affected: " + safe.Text(lists.And(lists.Few(phrases, report.MaxNames))) + "."
+}
+
+// withOnly returns a copy of s that has only the named services, in their order.
+func (s *Sweep) withOnly(services []string) *Sweep {
+	only := *s
+	only.Points = nil
+	for _, p := range s.Points {
+		p.Results = lists.Filter(p.Results, func(r report.Result) bool { return slices.Contains(services, r.Name) })
+		slices.SortFunc(p.Results, func(a, b report.Result) int { return slices.Index(services, a.Name) - slices.Index(services, b.Name) })
+		p.Verdicts = lists.Filter(p.verdicts(), func(v pointVerdict) bool { return slices.Contains(services, v.Name) })
+		p.SLOs = nil
+		only.Points = append(only.Points, p)
+	}
+	return &only
+}

@@ -1,0 +1,335 @@
+package sweeps
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/phrase"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A Sweep is the output of the command `nines sweep`: measures at each combination of the values of one or two params.
+type Sweep struct {
+	report.Header
+	report.Input
+	Measures    []model.Measure    `json:"measures" schema:"measure"` // the measures that you requested
+	Varied      []Varied           `json:"varied"`                    // the params that vary, with their values
+	Points      []Point            `json:"points"`                    // the results for each combination of values; the last param in varied changes fastest
+	Diagnostics report.Diagnostics `json:"diagnostics"`               // the errors, warnings and notes
+	Lead        string             `json:"lead,omitempty"`            // the service that the sweep is mainly about; absent if the model has only one, or with --system
+
+	Subjects summary.Subjects `json:"-"`
+	System   *model.System    `json:"-"` // as written; nil in a sweep that was read from JSON
+	Complete bool             `json:"-"` // --all or --system: the table and the chart keep every service
+
+	variesThreshold bool          // some requirement has another threshold than in System at some point
+	missedMeasure   model.Measure // a measure of data loss that misses its limit at some point, but has no column
+}
+
+// A Varied is a param of a sweep, with its values.
+type Varied struct {
+	Name    string    `json:"name"`    // the name of the param
+	Values  []float64 `json:"values"`  // the values of the param in base units (such as seconds)
+	Written []string  `json:"written"` // the same values as text, as they were written
+
+	Axis   chart.Axis `json:"-"`
+	Places []float64  `json:"-"` // the position of each value on Axis
+}
+
+// A Point holds the results for one combination of values.
+type Point struct {
+	Params  report.Params   `json:"params"`                 // the values of the varied params at this point, in base units (such as seconds)
+	Results []report.Result `json:"results"`                // the results for these values
+	SLOs    []pointVerdict  `json:"slo_verdicts,omitempty"` // a verdict for each result that has an availability SLO
+
+	Verdicts     []pointVerdict     `json:"verdicts,omitempty"`     // a verdict for each result that has a requirement of any kind
+	Requirements []pointRequirement `json:"requirements,omitempty"` // the verdict on each requirement, the missed ones first
+}
+
+// Size returns the number of points of the complete sweep, which is the number of combinations of the varied values.
+func (s *Sweep) Size() int {
+	n := 1
+	for _, v := range s.Varied {
+		n *= len(v.Written)
+	}
+	return n
+}
+
+// Requests reports whether m is one of the measures of the sweep.
+func (s *Sweep) Requests(m model.Measure) bool { return slices.Contains(s.Measures, m) }
+
+// Choice returns, for each varied param, the index of its value at the point with the given index.
+func (s *Sweep) Choice(point int) []int {
+	at := make([]int, len(s.Varied))
+	// The index of a point is a mixed-radix number with one digit for each param. The last digit changes fastest.
+	for k, v := range slices.Backward(s.Varied) {
+		at[k] = point % len(v.Written)
+		point /= len(v.Written)
+	}
+	return at
+}
+
+// Add appends the next point of the sweep. It also copies the values of the varied params, in base units, into s.Varied.
+func (s *Sweep) Add(story summary.Story, results []model.Result) {
+	sys := story.System
+	point := Point{Results: report.NewResults(results)}
+	point.setVerdicts(story)
+	for _, v := range story.Missed() {
+		m := v.Requirement.Measure
+		if (m.OfData() || m == model.RPO) && !s.Requests(m) {
+			s.missedMeasure = cmp.Or(s.missedMeasure, m)
+		}
+	}
+	sameThreshold := func(a, b model.Requirement) bool { return a.Bound == b.Bound }
+	s.variesThreshold = s.variesThreshold || !slices.EqualFunc(sys.Requirements, s.System.Requirements, sameThreshold)
+	for param, valueIndex := range s.Choice(len(s.Points)) {
+		varied := &s.Varied[param]
+		i := slices.IndexFunc(sys.Params, func(p model.Param) bool { return p.Name == varied.Name })
+		varied.Values[valueIndex] = sys.Params[i].Value
+		point.Params = append(point.Params, sys.Params[i])
+	}
+	s.Points = append(s.Points, point)
+}
+
+// JSON returns the sweep as JSON with only the requested measures. The unavailability is included with the
+// availability.
+func (s *Sweep) JSON() string {
+	requested := slices.Clone(s.Measures)
+	if slices.Contains(requested, model.Availability) {
+		requested = append(requested, model.Unavailability)
+	}
+	out := *s
+	out.Points = nil
+	for _, p := range s.Points {
+		results := []report.Result{}
+		for _, r := range p.Results {
+			kept := report.Measures{}
+			for _, m := range requested {
+				if v, ok := r.Measures[m]; ok {
+					kept[m] = v
+				}
+			}
+			results = append(results, report.Result{Target: r.Target, Measures: kept})
+		}
+		p.Results = results
+		out.Points = append(out.Points, p)
+	}
+	return report.ToJSON(out)
+}
+
+// pooled returns one report with the results of all points.
+func (s *Sweep) pooled() *report.Report {
+	r := &report.Report{Input: s.Input, Diagnostics: s.Diagnostics, System: s.System}
+	for _, p := range s.Points {
+		r.Results = append(r.Results, p.Results...)
+	}
+	return r
+}
+
+// table returns the results of the sweep. Each point has one row per service, with the values of the params and the
+// requested measures. It marks the cheapest row without a miss, or else the rows with the lowest total cost.
+// If severalTargets is set, a column names the service. cheapestMark follows the cheapest row.
+func (s *Sweep) table(severalTargets bool, cheapestMark string) layout.Block {
+	all := s.pooled()
+	var t layout.Block
+	if severalTargets {
+		t.Head = append(t.Head, "SERVICE")
+	}
+	for _, v := range s.Varied {
+		t.Head = append(t.Head, safe.Text(v.Name))
+	}
+	t.Keys = len(t.Head)
+	short := map[model.Measure]string{model.Downtime: "DOWN/YEAR", model.Outages: "OUTAGES/YEAR"}
+	for _, m := range s.Measures {
+		// A measure without a short heading uses its name in capitals, with spaces for underscores.
+		t.Head = append(t.Head, cmp.Or(short[m], strings.ToUpper(strings.ReplaceAll(string(m), "_", " "))))
+	}
+	lowest := s.lowestCosts()
+	verdicts := s.Points[0].verdicts()
+	if slices.ContainsFunc(verdicts, func(v pointVerdict) bool { return v.goal() != summary.SLOGoal }) {
+		t.Head = append(t.Head, "MET")
+	} else if len(verdicts) > 0 {
+		t.Head = append(t.Head, summary.SLOGoal)
+	}
+	for _, v := range verdicts {
+		if s.cheapestPoint(v.Name) >= 0 {
+			delete(lowest, v.Name)
+			t.Footnotes = []string{"← marks the cheapest row without a miss, including any downtime cost."}
+		}
+	}
+	if len(lowest) > 0 || t.Footnotes != nil {
+		t.Head = append(t.Head, "") // the column for the mark
+	}
+	var cells [][]string // by measure and row
+	for _, m := range s.Measures {
+		var values []model.Value
+		for _, r := range all.Results {
+			v, known := r.Measures.Find(m)
+			if !known {
+				v.Value = math.NaN()
+			}
+			values = append(values, v)
+		}
+		column := quantity.Brief.Column(values)
+		for i, v := range values {
+			if isUnlimitedLoss(v) {
+				column[i] = verdict.LostText(v.Value)
+			}
+		}
+		cells = append(cells, column)
+	}
+	for i, p := range s.Points {
+		for _, r := range p.Results {
+			var row []string
+			if severalTargets {
+				row = append(row, all.ServiceLabel(r.Name))
+			}
+			for param, valueIndex := range s.Choice(i) {
+				row = append(row, safe.Text(s.Varied[param].Written[valueIndex]))
+			}
+			for _, column := range cells {
+				row = append(row, column[len(t.Rows)])
+			}
+			verdict := p.verdictOn(r.Name)
+			if len(verdicts) > 0 {
+				row = append(row, layout.StatusSymbol(verdict.Status))
+			}
+			if verdict.Cheapest {
+				row = append(row, cheapestMark)
+			}
+			if least, known := lowest[r.Name]; known && totalCost(r.Measures) == least {
+				row = append(row, "← lowest")
+			}
+			t.Rows = append(t.Rows, row)
+		}
+	}
+	if severalTargets { // Keep the rows of a service together, so that its trend shows.
+		t.Rows = slices.Concat(lists.Group(t.Rows, func(row []string) string { return row[0] })...)
+	}
+	return t
+}
+
+// Document returns the sweep's table with its header and notes.
+func (s *Sweep) Document(width int) *layout.Document {
+	services, unaffected := s.shownServices(s.Measures...)
+	evaluated := len(lists.UniqueBy(s.pooled().Results, func(r report.Result) string { return r.Name }))
+	namesServices := evaluated > 1 || s.Lead != ""
+	listed := s.withOnly(services)
+	table := listed.table(namesServices, "← cheapest")
+	if layout.LineWidth(table.Widths()) > width {
+		table = listed.table(namesServices, "←") // a footnote explains it
+	}
+	table.Footnotes = append(table.Footnotes, phrase.WithoutEmpty(s.unaffectedNote(unaffected))...)
+	if more := evaluated - len(services) - len(unaffected); more > 0 {
+		table.Footnotes = append(table.Footnotes, phrase.Plural(more, "1 more service: see --all", "%d more services: see --all"))
+	}
+	if s.missedMeasure != "" {
+		table.Footnotes = append(table.Footnotes, "--measure "+string(s.missedMeasure)+" shows the values behind the miss.")
+	}
+	all := listed.pooled()
+	var shown []summary.Shown
+	for _, r := range all.Results {
+		for _, v := range s.requestedValues(r) {
+			shown = append(shown, summary.Shown{Service: r.Name, Value: v})
+		}
+		if rpo, _ := r.Measures.Find(model.RPO); s.Requests(model.RPO) && isUnlimitedLoss(rpo) {
+			shown = append(shown, summary.Shown{Service: r.Name, Value: model.Value{Measure: model.RPO, Method: model.Exact}})
+		}
+	}
+	const hasOtherApproximations = false
+	header, legend := all.Heading(shown, hasOtherApproximations)
+	simulated := func(v summary.Shown) bool { return v.Form() == quantity.Simulated }
+	if i := slices.IndexFunc(shown, simulated); i >= 0 {
+		// The usual legend gives the number of runs, but that differs from point to point.
+		legend = report.IntervalLegend(shown[i].Confidence)
+	}
+	// A missing value gets a note only if the user requested its measure.
+	isRequested := func(_ string, m model.Measure) bool { return s.Requests(m) }
+	notes := all.NotesAbout(shown, isRequested)
+	return &layout.Document{
+		Title:  s.Model,
+		File:   s.File,
+		Header: header,
+		Blocks: report.WithLegend(legend, layout.Paragraphs(phrase.WithoutEmpty(s.misses())...), table, layout.Notes(all.WithPlaces(notes))),
+	}
+}
+
+// totalCost returns the total cost per month in m, or NaN if it is unknown.
+func totalCost(m report.Measures) float64 {
+	if v, known := m[model.TotalCost]; known {
+		return v.Value
+	}
+	return math.NaN()
+}
+
+// lowestCosts returns the lowest total cost over all points, by target name. The map is empty unless the sweep shows
+// the total cost for several points.
+func (s *Sweep) lowestCosts() map[string]float64 {
+	lowest := map[string]float64{}
+	if !slices.Contains(s.Measures, model.TotalCost) || len(s.Points) < 2 {
+		return lowest
+	}
+	for _, r := range s.pooled().Results {
+		total := totalCost(r.Measures)
+		if math.IsNaN(total) {
+			continue
+		}
+		if best, known := lowest[r.Name]; !known || total < best {
+			lowest[r.Name] = total
+		}
+	}
+	return lowest
+}
+
+// CSV returns the sweep as CSV, with one row for each point, target and measure. Values are in base units.
+func (s *Sweep) CSV() string {
+	head := append(s.paramNames(),
+		"name", "kind", "measure", "value", "unit", "method", "low", "high", "at",
+		"complement", "complement_low", "complement_high", "bound")
+	rows := [][]string{head}
+	for i, p := range s.Points {
+		var values []string
+		for param, valueIndex := range s.Choice(i) {
+			values = append(values, report.Number(s.Varied[param].Values[valueIndex]))
+		}
+		for _, r := range p.Results {
+			for _, v := range s.requestedValues(r) {
+				rows = append(rows, slices.Concat(values, r.CsvRow(v)))
+			}
+		}
+	}
+	return report.CsvText(rows)
+}
+
+// paramNames returns the names of the varied params.
+func (s *Sweep) paramNames() []string {
+	var names []string
+	for _, v := range s.Varied {
+		names = append(names, v.Name)
+	}
+	return names
+}
+
+// requestedValues returns the finite values in r of the measures that the sweep was asked for.
+func (s *Sweep) requestedValues(r report.Result) []model.Value {
+	var list []model.Value
+	for _, m := range s.Measures {
+		if v, ok := r.Measures.Find(m); ok && quantity.Finite(v.Value) {
+			list = append(list, v)
+		}
+	}
+	return list
+}
+
+// isUnlimitedLoss reports whether v is the RPO of a group that can lose all its data.
+func isUnlimitedLoss(v model.Value) bool { return v.Measure == model.RPO && math.IsInf(v.Value, 1) }

@@ -1,0 +1,226 @@
+package webpage
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/phrase"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/explained"
+	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file answers the two questions that a reader of the page has first: are the requirements met, and what comes next?
+
+// A conclusion is the first thing on the page.
+type conclusion struct {
+	Class       string // see statusClass; "" without requirements
+	Verdict     string // "SLO of 99.9 % met."
+	Reason      string // "It uses 53 % of budget."
+	ActionLabel string // "To meet it:"
+	Action      string // may be ""
+	Others      string // the further missed requirements, which Action does not cover; may be ""
+}
+
+// rowOf returns what readers see of a requirement. It uses the results at the top of the page.
+func (v *pageData) rowOf(q *report.Requirement) verdict.Row { return v.Answer.RowOf(q) }
+
+// conclusion returns the first verdict of the story, and the next step. It adds the values that it shows to s. It returns
+// nil if there is nothing to say.
+func (v *pageData) conclusion(s *firstScreen) *conclusion {
+	if len(v.Story.Verdicts) == 0 {
+		return v.conclusionWithoutSLO(s)
+	}
+	if v.Story.Compares && v.Story.Status() == model.Pass {
+		return nil
+	}
+	first := v.Story.Verdicts[0].Requirement
+	check := &v.Required.Reports[0]
+	q := &check.Requirements[slices.IndexFunc(check.Requirements, func(q report.Requirement) bool {
+		return q.Text == first.Text && q.Name == v.Story.System.Targets[first.Target].Name
+	})]
+	name := "Requirement “" + q.DisplayText() + "”"
+	var plan *model.Plan
+	if summary.IsSLO(v.Story.System, first) {
+		plan = v.planOf(q.Name)
+		if q.Name == v.Lead {
+			name = sloName(q)
+		}
+	}
+	row := v.rowOf(q)
+	c := &conclusion{Class: statusClass(q.Status, row.AtRisk()), Verdict: name + " " + row.Word() + "."}
+	result, shown := q.BriefResult(row)
+	result = verdict.AsClause(result, &v.Story.Verdicts[0], v.Story.System)
+	s.shown = append(s.shown, shown...)
+	if row.AtRisk() && q.Cases != nil {
+		result += " (" + verdict.Chance(*q.Cases, report.OrElse(q.CasesLow, 0), report.OrElse(q.CasesHigh, 0)) + ")"
+	}
+	c.Reason = sentences(result)
+	if slo := check.SloOf(q); slo != nil && !q.ShowsWindows() {
+		c.Reason = sentences(result, check.RiskOf(slo).Brief())
+	}
+	c.Others = strings.TrimSpace(verdict.OtherMisses(v.Story))
+	c.ActionLabel, c.Action = v.nextAction(s, q, plan)
+	return c
+}
+
+// conclusionWithoutSLO says what the team should do first about a model without requirements. It returns nil if the page
+// is not about the availability of one service, or if a requirement has an error.
+func (v *pageData) conclusionWithoutSLO(s *firstScreen) *conclusion {
+	if s.measure != model.Availability || v.Required.Reports[0].Wrong || report.CountSkipped(v.Answer.Diagnostics) > 0 {
+		return nil
+	}
+	return &conclusion{
+		Verdict:     "No SLO is set for availability.",
+		Reason:      "There is no error budget to compare the downtime with.",
+		ActionLabel: "To reduce the downtime:",
+		Action:      v.bestAction(),
+	}
+}
+
+// sentences turns the phrases that are not "" into sentences.
+func sentences(phrases ...string) string {
+	var list []string
+	for _, words := range phrase.WithoutEmpty(phrases...) {
+		list = append(list, phrase.UpperFirst(strings.TrimSuffix(words, "."))+".")
+	}
+	return strings.Join(list, " ")
+}
+
+// nextAction says what the team should do about q, the first requirement of the story. plan is the plan for q, or nil.
+func (v *pageData) nextAction(s *firstScreen, q *report.Requirement, plan *model.Plan) (label, action string) {
+	best := v.bestAction()
+	switch {
+	case q.Status == model.Fail:
+		return v.stepsToMeet(s, q, plan)
+	case q.Status == model.Undecided:
+		return "To decide it:", safe.Text(q.Help)
+	case v.rowOf(q).AtRisk():
+		return "To make it safer:", strings.TrimSpace(best + " " + v.measuringAdvice())
+	case best == "" || !summary.IsSLO(v.Story.System, v.Story.Verdicts[0].Requirement):
+		return "Next step:", "no change is needed."
+	}
+	return "No change is needed. For more margin:", best
+}
+
+// bestAction returns the best fix that the team can make alone, with a period, or "".
+func (v *pageData) bestAction() string {
+	if len(v.Fixes.List) == 0 {
+		return ""
+	}
+	return explained.Action(v.Answer, v.Fixes.List[0]) + "."
+}
+
+// stepsToMeet returns the only list of things to do about a missed requirement: the plan of `nines improve`, or else the
+// fix of `nines check`.
+func (v *pageData) stepsToMeet(s *firstScreen, q *report.Requirement, plan *model.Plan) (label, steps string) {
+	switch {
+	case plan != nil && plan.Reached:
+		return "To meet it:", v.stepsOf(plan) + providerRemark(plan)
+	case plan != nil && plan.Breaks != nil:
+		return "No plan meets it without a new miss:", "the plan below would break " + report.QuotedRequirements(plan.Breaks) + "."
+	case plan != nil:
+		return "First steps, which may not be enough:", v.stepsOf(plan)
+	case q.Fix != nil && q.Fix.Enough:
+		return "To meet it:", q.Fix.Advice() + "."
+	case q.Fix != nil:
+		return "First step, which may not be enough:", strings.TrimSpace(q.Fix.Advice() + ". " + s.providers)
+	}
+	return "Details:", sentences(q.CleanDetails()...)
+}
+
+// conclusionHasSteps reports whether a requirement is missed, and there is advice on how to meet it.
+func (v *pageData) conclusionHasSteps() bool {
+	for _, q := range v.Required.Reports[0].Requirements {
+		if q.Status == model.Fail && (q.Fix != nil || v.planOf(q.Name) != nil) {
+			return true
+		}
+	}
+	return v.Story.Missed() != nil && v.Fixes.List == nil
+}
+
+// stepsOf lists the first steps of a plan in a sentence, and gives its price.
+func (v *pageData) stepsOf(plan *model.Plan) string {
+	const maxSteps = 4
+	var actions []string
+	remark := ""
+	for _, step := range plan.Steps {
+		actions = append(actions, explained.Action(v.Answer, step.Improvement))
+		if summary.FailsOverInstantly(step.Improvement) {
+			remark = report.AssumingInstantFailover
+		}
+	}
+	if more := len(actions) - maxSteps; more > 1 {
+		actions = append(actions[:maxSteps], fmt.Sprintf("%d more changes in the plan below", more))
+	}
+	text := strings.Join(actions, "; ") + remark + "."
+	if plan.Priced && plan.Cost > 0 {
+		text += " That adds " + v.Improved.Money(plan.Cost) + " per month to the running cost."
+	}
+	return text
+}
+
+// providerRemark returns a space and a sentence if a plan takes a second provider, and otherwise "".
+func providerRemark(plan *model.Plan) string {
+	switch {
+	case !summary.PlanNeedsProvider(plan):
+		return ""
+	case plan.WithoutVendor != nil:
+		return " This takes a second provider, because the team's own changes cannot reach the SLO."
+	}
+	return " This takes a second provider."
+}
+
+// measuringAdvice returns a sentence that names the param whose range matters most to the leading service, or "".
+func (v *pageData) measuringAdvice() string {
+	x := v.explanationOf(v.Lead)
+	if x == nil || len(x.Sensitivity) == 0 {
+		return ""
+	}
+	return "Measuring the input `" + safe.Text(x.Sensitivity[0].Param.Declared) + "` would narrow the prediction most."
+}
+
+// requirementsTile returns a tile that counts the requirements. It returns false if the model has none.
+func (v *pageData) requirementsTile() (tile, bool) {
+	list := v.Required.Reports[0].Requirements
+	var tally verdict.Tally
+	for i := range list {
+		tally.Add(v.rowOf(&list[i]))
+	}
+	count, word := tally.Lead()
+	t := tile{Class: statusClass(tally.Status(), tally.AtRisk > 0)}
+	symbol := layout.StatusSymbol(tally.Status())
+	if tally.Missed == 0 && tally.AtRisk > 0 { // A large "4 of 4 met" would contradict the conclusion above it.
+		symbol = "!"
+		count = fmt.Sprintf("%d of %d", tally.AtRisk, tally.Total())
+		word = verdict.AtRiskWord
+		tally.AtRisk = 0 // leaves it out of the small print
+	}
+	t.Value = symbol + " " + count
+	t.Label = phrase.Plural(len(list), "requirement ", "requirements ") + word
+	t.Detail = strings.Join(tally.Others(), ", ")
+	return t, len(list) > 0
+}
+
+// sloName names an SLO by its goal or its window, as in "SLO of 99.9 %" or "SLO per 30 d".
+func sloName(q *report.Requirement) string {
+	if !q.LimitsAverage() {
+		return "SLO per " + quantity.Period(q.Window)
+	}
+	allowed, _ := q.AllowedDowntime(model.Year)
+	goal := quantity.ShortShare(model.ProbOf(allowed / model.Year).Not()) // the allowed downtime as an availability
+	switch {
+	case model.Measure(q.Measure) == model.Downtime:
+		goal = quantity.Duration(allowed) + " per year"
+	case allowed > 0 && allowed/model.Year < quantity.Tiny: // too close to 100 % to write as a percentage
+		goal = quantity.Short(-math.Log10(allowed/model.Year)) + " nines"
+	}
+	return "SLO of " + goal
+}

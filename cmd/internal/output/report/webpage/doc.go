@@ -1,0 +1,2 @@
+// Package webpage writes the HTML report.
+package webpage

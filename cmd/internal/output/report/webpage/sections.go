@@ -1,0 +1,362 @@
+package webpage
+
+import (
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/phrase"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/explained"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file builds the sections of the HTML report from the results in a [Page].
+
+// pageWidth is the width in characters for which the tables of results are laid out. Columns that do not fit go into a
+// further table.
+const pageWidth = 100
+
+// requirements lists the verdicts: first the missed requirements, then the undecided ones, then those that are met.
+func (v *pageData) requirements() []block {
+	check := &v.Required.Reports[0]
+	rows := slices.Concat(check.Rows(model.Fail), check.Rows(model.Undecided), check.Rows(model.Pass))
+	if len(rows) == 0 {
+		return nil
+	}
+	return []block{{Requirements: rows}, {Text: phrase.WithoutEmpty(check.Assumptions())}}
+}
+
+// perService calls blocksOf for each explained service, and joins the results. The first service that has blocks is
+// shown open, and each later one is collapsed. Each gets its name as a heading, unless the page title already names it.
+func (v *pageData) perService(blocksOf func(explained.TargetView) []block) []block {
+	var all []block
+	for i := range v.explained.Explanations {
+		x := &v.explained.Explanations[i]
+		blocks := blocksOf(explained.TargetView{Explained: v.explained, Explanation: x})
+		namedInTitle := i == 0 && (len(v.explained.Explanations) == 1 || x.Target.Name == v.Lead)
+		switch {
+		case len(blocks) == 0:
+			continue
+		case namedInTitle:
+			all = blocks
+		case len(all) == 0: // the first service with blocks stays open
+			all = append([]block{{Head: report.NameWithTitle(x.Target)}}, blocks...)
+		default:
+			all = append(all, folded(report.NameWithTitle(x.Target), blocks)...)
+		}
+	}
+	return all
+}
+
+// causesTitle returns "Causes of failure" for a fault tree or a mission, and otherwise "Causes of downtime".
+func (v *pageData) causesTitle() string {
+	list := v.explained.Explanations
+	isMission := len(list) > 0 && list[0].At > 0
+	if v.Answer.FaultTree || isMission {
+		return "Causes of failure"
+	}
+	return "Causes of downtime"
+}
+
+// causes returns the blocks that explain why a service goes down: its causes of downtime, its single points of failure,
+// and the failures that it does not survive.
+func (v *pageData) causes(t explained.TargetView) []block {
+	// The values of an explanation lack the time to failure. To match the top of the page, summarize a copy of the
+	// explanation that has the values from eval instead.
+	complete := *t.Explanation
+	if r := v.Answer.ResultOf(t.Target.Name); r != nil && len(r.Measures) > 0 {
+		result := r.ToModel()
+		complete.Values = result.Values
+		complete.Absent = result.Absent
+	}
+	page := *t.Explained
+	page.OnPage = true
+	blocks := tableBlocks(explained.TargetView{Explained: &page, Explanation: &complete}.SummaryBlock())
+	blocks = append(blocks, block{Text: phrase.WithoutEmpty(countSinglePoints(t))})
+	causes := t.Causes()
+	if len(t.Budget) > 0 { // the downtime is divided among causes
+		causes.Caption = nil // it would repeat the title of the section
+	}
+	causes, intervals := splitIntervals(causes)
+	return slices.Concat(
+		blocks,
+		tableBlocks(causes, t.DomainLossTable(), t.OverloadTable()),
+		folded("Confidence intervals of the causes", tableBlocks(intervals)),
+		folded("Failures that start and end outages", tableBlocks(t.OutageCauses())),
+	)
+}
+
+// splitIntervals moves the confidence intervals from a table of causes into a table of their own, which is empty if
+// there are none. It modifies the rows of t.
+func splitIntervals(t layout.Block) (causes, intervals layout.Block) {
+	column := slices.Index(t.Head, explained.IntervalHead)
+	if column < 0 {
+		return t, layout.Block{}
+	}
+	intervals = t.SelectColumns(1, column+1)
+	for _, row := range t.Rows {
+		row[column] = ""
+	}
+	return t.DropEmptyColumns(), intervals
+}
+
+// scenarios returns the table of `eval --scenario all` with its accuracy, or nil if no scenarios were compared.
+func (v *pageData) scenarios() []block {
+	if len(v.Answer.Scenarios) == 0 {
+		return nil
+	}
+	t := v.Answer.ScenarioTable()
+	return append(tableBlocks(layout.Paragraphs(v.Answer.ScenarioMisses()...), t), accuracyBlocks(t.Shown)...)
+}
+
+// architecture returns the diagrams. On a phone they are long columns of boxes, so they are collapsed there.
+func (v *pageData) architecture() []block {
+	var blocks []block
+	for _, g := range v.Graphs {
+		b := v.figures([]chart.Picture{g.Picture})[0]
+		if b.Figure.Narrow != "" {
+			b.Figure.NarrowFold = g.View
+		}
+		blocks = append(blocks, b)
+	}
+	return blocks
+}
+
+// allServices returns the chart of all services, and the tables of all their measures.
+func (v *pageData) allServices() []block {
+	tables := tableBlocks(v.Answer.ResultTables(pageWidth)...)
+	tables = append(tables, accuracyBlocks(v.Answer.TabulatedValues())...)
+	return append(v.figures(v.Overview), foldedIfLong("All measures", tables)...)
+}
+
+// countSinglePoints says how many single points of failure a service has, and how much of its downtime they cause. It
+// returns "" if they cause none, or if that is unknown.
+func countSinglePoints(t explained.TargetView) string {
+	share := 0.0
+	for _, c := range t.Budget { // the causes of downtime
+		if singles, _ := summary.CountSinglePoints(t.Explanation, c); singles > 0 {
+			share += c.Share
+		}
+	}
+	if share == 0 {
+		return ""
+	}
+	// A remark points out a special case, such as an incomplete list. A count would then mislead. So it would
+	// with a standby of services, which the list of single points treats as a whole.
+	if t.SinglePointsRemark() != "" || t.Waits != nil {
+		return ""
+	}
+	whole := "downtime"
+	if t.InProbabilities() {
+		whole = "failures"
+	}
+	subject := phrase.Plural(len(summary.SinglePoints(t.Explanation)), "1 single point of failure causes", "%d single points of failure cause")
+	return subject + " " + t.ShareText(share) + " of the " + whole + "."
+}
+
+// planOf returns the plan for a service, or nil if there is none with any steps.
+func (v *pageData) planOf(name string) *model.Plan {
+	if v.Improved == nil {
+		return nil
+	}
+	for i := range v.Improved.Plans {
+		if p := &v.Improved.Plans[i]; p.Target.Name == name && len(p.Steps) > 0 {
+			return p
+		}
+	}
+	return nil
+}
+
+// planTitle returns the title of the section with the plans and the fixes.
+func (v *pageData) planTitle() string {
+	for _, x := range v.explained.Explanations {
+		if v.planOf(x.Target.Name) == nil {
+			continue
+		}
+		if v.Story.About(x.Target.Name).UnmetSLO() != "" {
+			return "Plan to reach the SLO"
+		}
+		return "Plan to reach the next nine"
+	}
+	return "Possible fixes"
+}
+
+// plan shows the changes with which a service reaches its goal, followed by the effect of each possible fix on its own.
+func (v *pageData) plan(t explained.TargetView) []block {
+	var blocks []block
+	if p := v.planOf(t.Target.Name); p != nil {
+		blocks = tableBlocks(v.Improved.SummaryBlock(p), v.Improved.Steps(p))
+	}
+	fixes, unlisted := t.FixesAndRemarks()
+	remarks := tableBlocks(layout.Paragraphs(unlisted...))
+	return slices.Concat(blocks, tableBlocks(fixes), folded("Fixes that are not listed", remarks))
+}
+
+// servicesTitle returns the title of the section with all results: "All results" for a fault tree, and otherwise
+// "All services".
+func (v *pageData) servicesTitle() string {
+	if v.Answer.FaultTree {
+		return "All results"
+	}
+	return "All services"
+}
+
+// distributions shows how the downtime, the outages and the time to failure of a service vary, if they were simulated.
+func (v *pageData) distributions(t explained.TargetView) []block {
+	if v.Simulated == nil {
+		return nil
+	}
+	r := v.Simulated.ResultOf(t.Target.Name)
+	if r == nil || r.Spread == nil { // Spread holds the simulated distributions
+		return nil
+	}
+	// Make a report with only this service. Marking it as selected shows the service in detail.
+	single := *v.Simulated
+	single.Selected = true
+	single.Results = []report.Result{*r}
+	blocks := v.figures(v.Spreads[r.Name])
+	tables, _ := single.DistributionTables()
+	var shown []summary.Shown
+	for _, t := range tables {
+		shown = append(shown, t.Shown...)
+	}
+	return slices.Concat(blocks, tableBlocks(tables...), accuracyBlocks(shown))
+}
+
+// accuracyBlocks returns a block that states the accuracy of some values, or nil if they are all exact.
+func accuracyBlocks(shown []summary.Shown) []block {
+	a := summary.AccuracyOf(shown)
+	if a.Within == 0 && !a.HasMarks() {
+		return nil
+	}
+	return []block{{Text: []string{a.Sentences()}}}
+}
+
+// appendix returns up to three collapsed blocks: the minimal cut sets of the services that were not simulated, how the
+// results were calculated, and the source of the model.
+func (v *pageData) appendix() []block {
+	var cutSets []block
+	for i := range v.explained.Explanations {
+		t := explained.TargetView{Explained: v.explained, Explanation: &v.explained.Explanations[i]}
+		if t.Spread != nil { // the service was simulated
+			continue
+		}
+		if blocks := tableBlocks(t.JointCutSets()); len(blocks) > 0 {
+			cutSets = append(cutSets, block{Head: report.NameWithTitle(t.Target)})
+			cutSets = append(cutSets, blocks...)
+		}
+	}
+	if len(cutSets) > 0 {
+		const definition = "A minimal cut set is a combination of failures that makes requests fail, " +
+			"and from which none can be left out."
+		cutSets = slices.Insert(cutSets, 0, block{Text: []string{definition}})
+	}
+	var source []block
+	if len(v.source) > 0 {
+		source = []block{{Source: v.source}}
+	}
+	return slices.Concat(
+		folded("Minimal cut sets", cutSets),
+		folded("How the results were calculated", v.solverDetails()),
+		folded("Model source ("+phrase.Plural(len(v.source), "1 line", "%d lines")+")", source),
+	)
+}
+
+// solverDetails gives the method behind each value of the explained services, and the notes about the solver.
+func (v *pageData) solverDetails() []block {
+	text := []string{"Results: " + strings.Join(headerPhrases(v.Answer), " · ")}
+	if methods := v.Required.Reports[0].Methods(); len(methods) > 0 {
+		text = append(text, "Requirements: "+strings.Join(methods, " · "))
+	}
+	t := layout.Block{Head: []string{"MEASURE", "VALUE", "METHOD", "ASSUMPTION"}, Align: "lrll"}
+	for i := range v.explained.Explanations {
+		r := v.resultOf(&v.explained.Explanations[i])
+		t.Rows = append(t.Rows, []string{r.Label()}) // a row with one cell is a subheading
+		measures := r.ShownMeasures()
+		for _, value := range measures.Values() {
+			if !quantity.Finite(value.Value) {
+				continue
+			}
+			shown := quantity.Full.Shown(value)
+			name := value.Measure.Called()
+			if value.Measure.TakesTime() {
+				name += " (" + quantity.Period(value.At) + ")"
+			}
+			t.Rows = append(t.Rows, []string{name, shown, string(value.Method), safe.Text(value.Note)})
+		}
+	}
+	_, notes := v.notes()
+	return append([]block{{Text: text, Notes: notes}}, tableBlocks(t)...)
+}
+
+// omittedCode is the code of a note about something that the page leaves out.
+const omittedCode = "N237"
+
+// notes returns the warnings and notes of the page in two lists. The first is about the model and about what the page
+// leaves out. The second is about the solver: why values are approximate or missing.
+func (v *pageData) notes() (onModel, onSolver []pageNote) {
+	for _, d := range v.Answer.Diagnostics {
+		isErrorOrWarning := d.Severity < model.Note
+		// The first screen has the note on independent failures only if it concerns a headline service.
+		isAboutOthers := d.Code == summary.IndependenceCode && !castsDoubtOn(d, v.Answer.HeadlineServices())
+		if isErrorOrWarning || isAboutOthers {
+			onModel = append(onModel, v.linkedNote(d))
+		}
+	}
+	everyMeasure := func(model.Measure) bool { return true }
+	for _, d := range v.Answer.NotesOn(everyMeasure) {
+		if isAboutSolver(d.Code) {
+			onSolver = append(onSolver, v.linkedNote(d))
+		} else {
+			onModel = append(onModel, v.linkedNote(d))
+		}
+	}
+	for _, text := range v.Omitted {
+		omitted := model.Diagnostic{Severity: model.Note, Code: omittedCode, Summary: text}
+		onModel = append(onModel, v.linkedNote(omitted))
+	}
+	return onModel, onSolver
+}
+
+// isAboutSolver reports whether the note with the given code says why the solver left a value approximate or missing.
+// It is false if the model is to blame: repair times are missing, or a service has no result at all.
+func isAboutSolver(code string) bool {
+	switch code {
+	case model.BoundsCode, model.EstimateCode, model.SimplifiedCode, summary.SimulatedCode:
+		return true
+	case model.NoRepairTime.Code(), model.NoAnswerCode:
+		return false
+	}
+	return model.IsAbsenceCode(code)
+}
+
+// linkedNote converts a diagnostic to a note. The note links to its line if that is in the model file itself.
+func (v *pageData) linkedNote(d model.Diagnostic) pageNote {
+	note := newPageNote(d)
+	if d.Pos.File == v.Answer.File {
+		note.Line = d.Pos.Line
+	}
+	return note
+}
+
+// newPageNote converts a diagnostic to a note without a link.
+func newPageNote(d model.Diagnostic) pageNote {
+	return pageNote{Severity: d.Severity.String(), Code: d.Code, Text: phrase.SentenceOf(d)}
+}
+
+// headerPhrases returns the header for the complete tables of r, as phrases to join with " · ". They name the input,
+// say how exact the values are, and explain the mark of any simulated values.
+func headerPhrases(r *report.Report) []string {
+	page := *r
+	page.OnPage = true
+	header, legend := page.Heading(r.TabulatedValues(), false /* nothing else is approximate */)
+	if legend != "" {
+		header = append(header, legend)
+	}
+	return header
+}

@@ -1,0 +1,2 @@
+// Package eval evaluates quantities, params and distributions.
+package eval

@@ -1,0 +1,421 @@
+package nodes
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"nines/dsl/internal/eval"
+	"nines/dsl/internal/inspect"
+	"nines/dsl/internal/lower"
+	"nines/dsl/internal/rewrite"
+	"nines/dsl/internal/symbols"
+	"nines/dsl/syntax"
+	"nines/model"
+	"nines/model/dist"
+)
+
+// buildStandby returns the node of a standby. In a standby, one member or k members are active, and the others wait for
+// a failover. The members can be components, or whole services and systems.
+//
+// It reports an error if a member is a failure domain, or if the first member has no repair time. It warns if there is
+// no spare.
+func (b *Builder) buildStandby(sym *symbols.Symbol, s *syntax.Standby) model.Node {
+	errorsBefore := b.ErrorCount()
+	n := model.NewNode(model.Standby, b.buildMembers(s.Members, symbols.AnyMembers)...)
+	b.recordUnlimitedGroup(s.Members.Span, memberExpressions(s.Members))
+	for position, child := range n.Children {
+		if child == model.None {
+			continue
+		}
+		if b.Sys.Nodes[child].Kind != model.Leaf {
+			sym.StackedMembers = slices.Clone(n.Children) // Later passes may wrap the children of n in other nodes.
+			continue
+		}
+		part := b.Sys.Nodes[child].Part
+		p := &b.Sys.Parts[part]
+		if p.Kind != model.Component {
+			b.Report("E026", s.Members.Span,
+				"`%s` is a failure domain, so it cannot be a member of a standby.", p.Name).
+				Help("List the components or services that run in it instead, such as `pod x 2 in %s`.", p.Template)
+			break
+		}
+		sym.Members = append(sym.Members, part)
+		// The first member is active, so it needs a repair time. For a spare, a plain availability (Static) is the
+		// probability that it starts.
+		if position == 0 && p.Static != nil {
+			b.checkRepairTime(part, s.Members)
+		}
+	}
+	if s.Members.K != nil && b.ErrorCount() == errorsBefore {
+		n.K = b.requiredMembers(s.Members, len(n.Children))
+	}
+	// A single database is a standby without a spare if it needs `backup` and `fails together`.
+	if b.ErrorCount() == errorsBefore && len(n.Children) <= lower.ActiveCount(&n) && s.Backup == nil {
+		b.Report("W117", s.Members.Span,
+			"Standby `%s` has no spare to fail over to: every member is active.", sym.Name.Text).
+			Help("Add a member as a spare.")
+	}
+	b.readStandbySettings(s, &n)
+	return n
+}
+
+// A ListEntry is one element of a list of components, such as the list after `hits` in a shock. It is either a whole
+// service, system or group, or a single component.
+type ListEntry struct {
+	Whole *symbols.Symbol // nil for a single component
+	Part  int             // the single component
+}
+
+// ListEntries returns symbols as the entries of a list of components. A standby of services is replaced by its members,
+// in their declared order, and so is such a standby among those members. For example, a standby of the services east and
+// west becomes east and west.
+//
+// ref is the reference that names symbols. The result is nil after an error, such as a member that has no name.
+func (b *Builder) ListEntries(found []*symbols.Symbol, ref *syntax.Ref) []ListEntry {
+	var entries []ListEntry
+	seen := map[*symbols.Symbol]bool{} // Standbys can share members, or form a dependency cycle.
+	for _, sym := range found {
+		var ok bool
+		if entries, ok = b.appendEntries(entries, sym, ref, seen); !ok {
+			return nil
+		}
+	}
+	if entries == nil { // The standbys contain only each other. checkCycles reports that.
+		b.FailWithoutMessage()
+	}
+	return entries
+}
+
+// appendEntries appends the entries for sym, unless sym is in seen; see listEntries. It adds each symbol that it visits
+// to seen. It returns false after reporting an error at ref.
+func (b *Builder) appendEntries(
+	entries []ListEntry, sym *symbols.Symbol, ref *syntax.Ref, seen map[*symbols.Symbol]bool,
+) ([]ListEntry, bool) {
+	if seen[sym] {
+		return entries, true
+	}
+	seen[sym] = true
+	if sym.StackedMembers == nil {
+		return append(entries, ListEntry{Whole: sym}), true
+	}
+	for _, node := range sym.StackedMembers {
+		if node == model.None { // an invalid member, which has been reported
+			continue
+		}
+		if n := &b.Sys.Nodes[node]; n.Kind == model.Leaf {
+			entries = append(entries, ListEntry{Part: n.Part})
+			continue
+		}
+		member := b.symbolOfNode(node)
+		if member == nil {
+			b.Report("E022", ref.Span,
+				"Standby `%s` has a member that is an expression, but components are needed here.", sym.FullName).
+				Related(b.DeclaredAt(sym)).
+				Help("List the components, domains or groups by name.")
+			return nil, false
+		}
+		var ok bool
+		if entries, ok = b.appendEntries(entries, member, ref, seen); !ok {
+			return nil, false
+		}
+	}
+	// A standby with a `fails` clause has one more component, which represents these failures.
+	for _, part := range sym.Members {
+		if b.Sys.Parts[part].Kind == model.ServiceItself {
+			entries = append(entries, ListEntry{Part: part})
+		}
+	}
+	return entries, true
+}
+
+// symbolOfNode returns the service, system or group that is represented by node, or nil if there is none.
+func (b *Builder) symbolOfNode(node int) *symbols.Symbol {
+	for _, sym := range b.Symbols {
+		if sym.Node == node || sym.OuterNode == node {
+			return sym
+		}
+	}
+	return nil
+}
+
+// readStandbySettings sets n.Waiting, which describes the spares and the failover, from the declaration s.
+func (b *Builder) readStandbySettings(s *syntax.Standby, n *model.Node) {
+	w := lower.InstantFailover()
+	w.Fenced = s.Fenced != nil   // a replaced member stops at once
+	w.Returns = s.Returns != nil // it fails back to the first member
+	n.Waiting = w
+	if s.Returns != nil {
+		b.MarkUsed(s.Returns)
+	}
+	if s.Waiting != nil {
+		b.MarkUsed(s.Waiting)
+		switch s.Waiting.Mode {
+		case "hot": // the default
+		case "cold":
+			w.Rate = 0 // spares do not fail
+		default: // warm
+			w.Rate = b.EvalProbability(s.Waiting.Rate, "`warm`").P
+		}
+	}
+	if s.Detect != nil {
+		w.Detect, w.By = b.ReadDetection(s.Detect) // w.By is the name of the detector, if any
+		// A plain duration usually means an exponential distribution. If a member is a whole service or system, it is a
+		// fixed threshold instead: an outage that long triggers the failover.
+		_, isDistribution := s.Detect.(*syntax.Law)
+		isPlainDuration := !isDistribution && w.Detect != nil && w.By == ""
+		isComposite := func(child int) bool { return child != model.None && b.Sys.Nodes[child].Kind != model.Leaf }
+		if isPlainDuration && slices.ContainsFunc(n.Children, isComposite) {
+			w.Detect = dist.Fixed{Time: w.Detect.Mean()}
+		}
+	}
+	b.readStandbyHealth(s, n)
+	if s.Switch != nil {
+		w.Switch = b.EvalTime(s.Switch, "`switch`", eval.ZeroAllowed)
+	}
+	if s.Succeeds != nil {
+		w.Succeeds = b.EvalProbability(s.Succeeds, "`succeeds`")
+	}
+	w.Else = b.EvalTime(s.Else, "`else`", eval.ZeroAllowed) // the time of a manual failover
+	b.readFailedFailover(s, n)
+	for _, x := range s.Needs {
+		w.Needs = append(w.Needs, b.buildChild(x))
+	}
+}
+
+// checkStandbys runs the checks on standbys that need all nodes to be built. Every part that can trigger or block a
+// failover must have failure and repair times, and a standby of services cannot be cold or warm.
+func (b *Builder) checkStandbys() {
+	for sym, s := range symbols.DeclaredAs[*syntax.Standby](b.Scope) {
+		if b.Sys.Nodes[sym.Node].Kind == model.Missing { // its declaration has an error
+			continue
+		}
+		n := &b.Sys.Nodes[sym.Node]
+		b.checkStartChances(sym, s)
+		stacked := b.Sys.Stacked(sym.Node) // some member is a whole service or system
+		if stacked && s.Waiting != nil && s.Waiting.Mode != "hot" {
+			b.Report("E067", s.Waiting.Span,
+				"`%s` applies only to a standby of components, but this one contains a service or system.",
+				s.Waiting.Mode).
+				Help("Remove `%s`. The components of a waiting service fail at their normal rate.", s.Waiting.Mode)
+		}
+		if !stacked && n.Waiting.Needs == nil {
+			continue
+		}
+		// Check the parts that the members and the failover depend on. Direct members are checked elsewhere.
+		for _, part := range b.Sys.Inside(sym.Node) {
+			if !slices.Contains(sym.Members, part) && !b.checkRepairTime(part, s.Members) {
+				break
+			}
+		}
+	}
+}
+
+// AnchorStandbys gives each standby whose members have no parts a dependency that never fails. The solver finds the state
+// of a standby through its parts.
+func (b *Builder) AnchorStandbys() {
+	for sym := range symbols.DeclaredAs[*syntax.Standby](b.Scope) {
+		if !b.Sys.Timed(sym.Node) || len(b.Sys.Inside(sym.Node)) > 0 {
+			continue
+		}
+		anchor := model.NewPart(sym.FullName)
+		if parts := b.AddParts(&anchor, 1, sym.Name); parts.Count > 0 {
+			w := b.Sys.Nodes[sym.Node].Waiting
+			w.Needs = append(w.Needs, b.Leaf(parts.First, sym.Name))
+		}
+	}
+}
+
+// checkStartChances checks the members of a standby that have an availability but no repair time. Such an availability
+// is the probability that the member starts on failover. It reports an error if the standby has several active members
+// or a detector, or if something else depends on the member.
+func (b *Builder) checkStartChances(sym *symbols.Symbol, s *syntax.Standby) {
+	n := &b.Sys.Nodes[sym.Node]
+	for _, leaf := range n.Children {
+		if b.Sys.Nodes[leaf].Kind != model.Leaf {
+			continue
+		}
+		p := &b.Sys.Parts[b.Sys.Nodes[leaf].Part]
+		if !lower.LacksRepairTime(p) {
+			continue
+		}
+		if why, help := b.startChanceObstacle(sym.Node, leaf); why != "" {
+			b.Report("E066", s.Members.Span,
+				"The standby needs to know how long an outage of `%s` lasts, because %s.", p.Name, why).
+				Help("%s", help)
+		}
+	}
+}
+
+// startChanceObstacle checks whether leaf, a member of standby, may have just a probability of starting. If not, why
+// is the reason, as a clause of a sentence, and help says what to do. Otherwise both are "".
+func (b *Builder) startChanceObstacle(standby, leaf int) (why, help string) {
+	n := &b.Sys.Nodes[standby]
+	part := b.Sys.Nodes[leaf].Part
+	if n.K > 1 {
+		return fmt.Sprintf("it has %d active members", n.K), b.RepairTimeHelp(part)
+	}
+	if HasDetector(n) {
+		return "its detector can have false positives",
+			b.RepairTimeHelp(part) + " Or use a plain detection time, such as `detect 30s`."
+	}
+	for user := range b.Sys.Nodes {
+		if user != standby && slices.Contains(b.Sys.Dependencies(user), leaf) {
+			return "something else depends on it too", b.RepairTimeHelp(part) +
+				" If the availability is the chance that it starts, declare a separate component for the other use."
+		}
+	}
+	return "", ""
+}
+
+// HasDetector reports whether the `detect` of the standby n names a failure detector.
+func HasDetector(n *model.Node) bool { return n.Waiting.By != "" }
+
+// repeatedMemberHelp returns the help for a part that a group lists several times.
+func (b *Builder) repeatedMemberHelp(group *symbols.Symbol, part int) string {
+	p := &b.Sys.Parts[part]
+	if p.Name != p.Template || slices.ContainsFunc(group.Members, func(other int) bool { return other != part }) {
+		return "Each member must be a different component. Replace the repeated entry with another one."
+	}
+	return fmt.Sprintf("For %d separate instances, replace the members with `%s x %[1]d`.", len(group.Members), p.Name)
+}
+
+// checkFailoverMembers checks the members of a standby, or of a quorum with a leader, and records them in
+// b.failoverGroups. over is the group's network, or nil. It reports an error in these cases:
+//   - A member is already in such a group. Only standbys can share members with each other.
+//   - A member, one of its domains or a part of the network has an availability but no repair time.
+func (b *Builder) checkFailoverMembers(sym *symbols.Symbol, members *syntax.Members, over *model.Over) {
+	for _, part := range sym.Members {
+		first := b.FailoverGroups[part]
+		sharedByStandbys := first != nil && first != sym && first.Kind == symbols.StandbyKind && sym.Kind == symbols.StandbyKind
+		if first != nil && !sharedByStandbys {
+			help := "List it only once. Only standbys can share a member with each other."
+			if first == sym {
+				help = b.repeatedMemberHelp(sym, part)
+			}
+			b.Report("E065", members.Span,
+				"`%s` is already a member of %s `%s`.", b.Sys.Parts[part].Name, first.Kind, first.Name.Text).
+				Related(b.DeclaredAt(first)).
+				Help("%s", help)
+			break
+		}
+		b.FailoverGroups[part] = sym
+		mustHaveRepairTime := b.Sys.WithEnclosing(part) // the part, followed by its failure domains
+		if sym.Kind == symbols.StandbyKind {
+			// A spare may have only a probability of starting, so leave the member itself to checkStartChances.
+			mustHaveRepairTime = mustHaveRepairTime[1:]
+		}
+		if !b.checkRepairTimes(mustHaveRepairTime, members) {
+			break
+		}
+	}
+	if over == nil {
+		return
+	}
+	for _, leaf := range b.Sys.Networks[over.Network].Leaves() {
+		if !b.checkRepairTime(b.Sys.Nodes[leaf].Part, members) {
+			break
+		}
+	}
+}
+
+// RepairTimeHelp returns the help for a part that needs a repair time, but has only an availability.
+func (b *Builder) RepairTimeHelp(part int) string {
+	p := &b.Sys.Parts[part]
+	declared := cmp.Or(p.Template, p.Name)
+	return fmt.Sprintf("Add a typical outage length after the availability of `%s`, such as `repair 1h`.", declared)
+}
+
+// checkRepairTime reports an error at members and returns false if the part, or a domain that encloses it, has an
+// availability but no repair time. Otherwise it returns true.
+func (b *Builder) checkRepairTime(part int, members *syntax.Members) bool {
+	return b.checkRepairTimes(b.Sys.WithEnclosing(part), members)
+}
+
+// checkRepairTimes reports an error at members and returns false if one of the parts has an availability but no repair
+// time. Otherwise it returns true.
+func (b *Builder) checkRepairTimes(parts []int, members *syntax.Members) bool {
+	for _, p := range parts {
+		if lower.LacksRepairTime(&b.Sys.Parts[p]) {
+			b.Report("E066", members.Span,
+				"To count failovers, nines needs to know how long an outage of `%s` lasts.", b.Sys.Parts[p].Name).
+				Help("%s", b.RepairTimeHelp(p))
+			return false
+		}
+	}
+	return true
+}
+
+// readFailedFailover applies a clause such as `fails 2% repair 30m` to the standby n: 2% of the failovers fail, and a
+// manual failover then takes 30 minutes. If `repair` is missing, the standby waits for the failed member.
+// readFailedFailover reports an error if the probability is given twice.
+func (b *Builder) readFailedFailover(s *syntax.Standby, n *model.Node) {
+	w := n.Waiting
+	for _, t := range s.Clauses {
+		if t.Share == nil { // a failure of the whole group, not of a failover
+			continue
+		}
+		if w.Succeeds.Q > 0 { // `succeeds` or an earlier `fails` has already set it
+			b.Report("E055", t.Span, "The probability that a failover fails is given twice.").
+				Help("Keep only one of the two settings.")
+			return
+		}
+		w.Succeeds = b.EvalProbability(t.Share, "`fails`").Not()
+		w.Else = b.EvalTime(t.Repair, "`repair`", eval.ZeroAllowed)
+	}
+}
+
+// addGroupTargets makes a standby or quorum a target, so that it gets its own results, if nothing refers to it or if it
+// has a requirement. In a model without other targets, that applies to each one that nothing depends on. A standby that
+// contains services, or has `lag` or `backup`, is always a target. addGroupTargets then sorts all targets back into file
+// order.
+func (b *Builder) addGroupTargets() {
+	required := map[*syntax.Name]bool{} // the declared names that are subjects of requirements
+	for _, s := range b.Statements {
+		r, ok := s.Statement.(*syntax.Require)
+		if ok && inspect.OmitsMeasure(r) {
+			r = rewrite.WithAvailability(r)
+		}
+		if ok && r.Subject != nil {
+			if sym, _ := s.In.LookupPath(r.Subject.Path); sym != nil {
+				required[sym.Name] = true
+			}
+		}
+	}
+	before := len(b.Sys.Targets)
+	isNeeded := func(sym *symbols.Symbol) bool {
+		needsIt := func(n model.Node) bool { return slices.Contains(n.Children, sym.ServingNode()) }
+		return slices.ContainsFunc(b.Sys.Nodes, needsIt)
+	}
+	for sym := range b.AllSymbols() {
+		if sym.Kind != symbols.StandbyKind && sym.Kind != symbols.QuorumKind {
+			continue
+		}
+		isAsked := required[sym.Name] || IsProtected(sym.Decl) || (sym.Kind == symbols.StandbyKind && b.Sys.Stacked(sym.Node))
+		isAlone := before == 0 && !isNeeded(sym)
+		if !isAsked && !isAlone && sym.Used {
+			continue
+		}
+		sym.MayBeForgotten = !isAsked && !isAlone
+		b.AddTarget(sym, sym.ServingNode(), sym.FullName, sym.Title())
+	}
+	if len(b.Sys.Targets) > before {
+		b.sortTargets()
+	}
+}
+
+// sortTargets sorts the targets into file order, and updates the target indexes that the builder holds.
+func (b *Builder) sortTargets() {
+	// Nodes are reserved in file order, so their indexes give that order.
+	slices.SortStableFunc(b.Sys.Targets, func(t, u model.Target) int { return t.Node - u.Node })
+	moved := make([]int, len(b.Sys.Targets)) // the new index of each target, by its old index
+	for i, t := range b.Sys.Targets {
+		moved[b.TargetOfNode[t.Node]] = i
+		b.TargetOfNode[t.Node] = i
+	}
+	for _, list := range b.TargetsByKind {
+		for i, old := range list {
+			list[i] = moved[old]
+		}
+	}
+}

@@ -1,0 +1,283 @@
+package operations
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/dsl/internal/eval"
+	"nines/dsl/internal/inspect"
+	"nines/dsl/syntax"
+	"nines/model"
+	"nines/model/dist"
+)
+
+// A shock holds a statement that makes parts fail together, which is either a `shock` or a `common cause`. The builder
+// reads all these statements before applyShocks changes any part.
+type shock struct {
+	at            syntax.Node
+	isCommonCause bool // it is a common cause
+	name          string
+	parts         []int
+
+	commonShare model.Prob // for a common cause: the share of the failures of its parts that are common (beta)
+
+	// For a shock.
+	hitChance model.Prob // the probability that one shock hits a given part
+	every     dist.Law   // the time between shocks
+	repair    dist.Law   // the repair time after a shock; nil if there is none
+}
+
+// hasEffect reports whether s can make any part fail.
+func (s shock) hasEffect() bool {
+	if s.isCommonCause {
+		return s.commonShare.P != 0
+	}
+	return s.hitChance.P != 0
+}
+
+// distinctParts returns the parts that refs name, in order and without duplicates.
+func (b *Builder) distinctParts(refs []*syntax.Ref) []int {
+	if refs == nil {
+		b.FailWithoutMessage() // the parser has reported the missing list
+	}
+	// b.inList marks the parts that are already in the result. It is reused between calls, so it is cleared below.
+	if more := len(b.Sys.Parts) - len(b.inList); more > 0 {
+		b.inList = append(b.inList, make([]bool, more)...)
+	}
+	var parts []int
+	for _, ref := range refs {
+		for _, part := range b.PartsOf(ref) {
+			if !b.inList[part] {
+				parts = append(parts, part)
+			}
+			b.inList[part] = true
+		}
+	}
+	for _, part := range parts {
+		b.inList[part] = false
+	}
+	return parts
+}
+
+// listText joins the first four references with commas, and counts the rest.
+func listText(refs []*syntax.Ref) string {
+	const most = 4
+	var names []string
+	for _, ref := range refs {
+		names = append(names, inspect.RefText(ref))
+	}
+	if more := len(names) - most; more > 0 {
+		names = append(names[:most], fmt.Sprintf("%d more", more))
+	}
+	return strings.Join(names, ", ")
+}
+
+// ReadCommonCause reads a `common cause` statement.
+func (b *Builder) ReadCommonCause(c *syntax.CommonCause) {
+	errorsBefore := b.ErrorCount()
+	share := b.EvalProbability(c.Share, "`common cause`")
+	parts := b.distinctParts(c.Among)
+	if b.ErrorCount() == errorsBefore {
+		b.checkCommonCause(c, share, namedParts{name: listText(c.Among), parts: parts})
+	}
+}
+
+// checkCommonCause checks a `common cause` (the beta-factor model) and adds it to b.shocks. It reports an error unless
+// it covers at least two parts that fail alike. They must have either constant failure rates or a plain
+// availability. A standby member with a plain availability is an error too.
+func (b *Builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, among namedParts) {
+	parts := among.parts
+	if slices.ContainsFunc(parts, b.isInvalidPart) {
+		return
+	}
+	if len(parts) < 2 {
+		b.Report("E083", c.Span, "A `common cause` needs at least two components, but this one covers %d.", len(parts)).
+			Help("Apply it to a component that has replicas, or list more components after `among`.")
+		return
+	}
+	first := &b.Sys.Parts[parts[0]]
+	if one, other := b.unlikeParts(parts); one != nil {
+		b.reportUnlikeParts(c, share, one, other)
+		return
+	}
+	standbyMember := slices.IndexFunc(parts, func(part int) bool { return b.FailoverGroups[part] != nil })
+	// For a standby member, a static availability is the probability that it starts.
+	if first.Static != nil && standbyMember >= 0 {
+		b.Report("E066", c.Span,
+			"For a `common cause` in a standby, nines needs to know how long an outage of `%s` lasts.",
+			b.Sys.Parts[parts[standbyMember]].Name).
+			Help("%s", b.RepairTimeHelp(parts[standbyMember]))
+		return
+	}
+	if first.Static == nil && len(first.Modes) == 0 {
+		b.Report("E083", c.Span, "This `common cause` has no failures to apply to: `%s` never fails.", first.Name).
+			Help("Give it a failure, such as `fails every 90d repair 1h`, or remove the `common cause`.")
+		return
+	}
+	for _, part := range parts {
+		p := &b.Sys.Parts[part]
+		for _, m := range p.Modes {
+			if _, constant := m.Every.(dist.Exponential); !constant {
+				b.Report("E083", c.Span,
+					"A `common cause` needs a constant failure rate, "+
+						"but the failures of `%s` follow another distribution.", p.Name).
+					Related(m.Pos, "this failure").
+					Help("Use a plain time between failures, such as `fails every 90d`, or use a `shock` instead.")
+				return
+			}
+		}
+	}
+	b.shocks = append(b.shocks, shock{
+		at:            c,
+		isCommonCause: true,
+		name:          among.name,
+		parts:         parts,
+		commonShare:   share,
+	})
+}
+
+// reportUnlikeParts reports a common cause that covers two parts with different failures.
+func (b *Builder) reportUnlikeParts(c *syntax.CommonCause, share model.Prob, first, second *model.Part) {
+	declaredName := func(p *model.Part) string { return p.Template[strings.LastIndex(p.Template, ".")+1:] }
+	one, other := declaredName(first), declaredName(second)
+	if one == other { // the same declaration with different params
+		one, other = first.Name, second.Name
+	}
+	b.Report("E083", c.Span,
+		"This `common cause` covers both `%s` and `%s`, but their failures differ too much.", one, other).
+		Help("Name the one you mean: `common cause %s among %s`. "+
+			"For an event that stops both, write its own rate, as in `%s`.",
+			syntax.Written(c.Share), one, nearestShock(share, first, second, one+", "+other))
+}
+
+// ReadShock checks a `shock`, an event that takes down several parts at once, and adds it to b.shocks. It reports an
+// error if one of the parts is static, that is, has an availability but no repair time.
+func (b *Builder) ReadShock(s *syntax.Shock) {
+	errorsBefore := b.ErrorCount()
+	t := shock{
+		at:        s,
+		name:      listText(s.Hits),
+		parts:     b.distinctParts(s.Hits),
+		hitChance: model.Prob{P: 1},
+		every:     b.TimeToFailure(s.Every, s.At),
+		repair:    b.EvalTime(s.Repair, "`repair`", eval.NonZero),
+	}
+	if s.Each != nil {
+		t.hitChance = b.EvalProbability(s.Each, "`each`")
+	}
+	if b.ErrorCount() > errorsBefore {
+		return
+	}
+	for _, part := range t.parts {
+		if b.Sys.Parts[part].Static != nil {
+			b.Report("E066", s.Span,
+				"To add a `shock` to the other outages of `%s`, nines needs to know how long those last.",
+				b.Sys.Parts[part].Name).
+				Help("%s", b.RepairTimeHelp(part))
+			return
+		}
+	}
+	b.shocks = append(b.shocks, t)
+}
+
+// ApplyShocks adds all common causes and shocks in b.shocks to the system, and changes the failure modes of their parts
+// to match. A common cause replaces a share of each part's independent failures. A shock adds new failures. It changes
+// nothing if commonShares reports an error.
+func (b *Builder) ApplyShocks() {
+	common, ok := b.commonShares()
+	if !ok {
+		return
+	}
+	original := make(map[int]model.Part, len(common))
+	for part := range common {
+		original[part] = b.Sys.Parts[part]
+	}
+	b.keepIndependentFailures(common, original)
+	for _, s := range b.shocks {
+		if !s.hasEffect() {
+			continue
+		}
+		switch {
+		case !s.isCommonCause:
+			b.addShock(s)
+		case original[s.parts[0]].Static != nil:
+			b.addStaticCommonCause(s, original)
+		default:
+			b.addCommonCause(s, original)
+		}
+	}
+	// The modes have changed, so rebuild the state machines.
+	for part := range common {
+		if p := &b.Sys.Parts[part]; p.Static == nil {
+			p.Automaton = model.NewAutomaton(p.Modes)
+		}
+	}
+}
+
+// commonShares returns, for each part in b.shocks, the share of its failures that have a common cause. That is the sum
+// over its `common cause` statements, or 0 if it has none. If a sum exceeds 100%, it reports an error and returns
+// false.
+func (b *Builder) commonShares() (map[int]model.Prob, bool) {
+	common := map[int]model.Prob{}
+	for _, s := range b.shocks {
+		for _, part := range s.parts {
+			share, seenBefore := common[part]
+			switch {
+			case s.isCommonCause && seenBefore: // the shares of several common causes add up
+				share = model.Prob{P: share.P + s.commonShare.P, Q: share.Q - s.commonShare.P}
+			case s.isCommonCause:
+				share = s.commonShare
+			case !seenBefore:
+				share = model.Prob{Q: 1} // 0%, because a shock replaces none of the part's own failures
+			}
+			if share.P > 1 {
+				b.Report("E083", s.at.Extent(),
+					"The common causes of `%s` add up to more than 100%% of its failures.", b.Sys.Parts[part].Name).
+					Help("Lower their percentages so that the sum is at most 100%%.")
+				return nil, false
+			}
+			common[part] = share
+		}
+	}
+	return common, true
+}
+
+// addShock adds the `shock` statement s to the system, and gives each of its parts a failure mode that s triggers.
+func (b *Builder) addShock(s shock) {
+	at := b.Pos(s.at.Extent())
+	mode := model.Mode{
+		Kind:   model.FailStop,
+		Every:  thinned(s.every, s.hitChance),
+		Repair: s.repair,
+		Loses:  model.ProbOf(0),
+		Pos:    at,
+	}
+	// A strike is the stream of events that triggers one mode in each part.
+	strike := model.Strike{Every: s.every, Modes: b.addModeToAll(s.parts, mode)}
+	b.Sys.Shocks = append(b.Sys.Shocks, model.Shock{
+		Name:    s.name,
+		Parts:   s.parts,
+		Pos:     at,
+		Each:    s.hitChance,
+		Repair:  s.repair,
+		Strikes: []model.Strike{strike},
+	})
+}
+
+// thinned returns the time between events if only a share of them is kept. For example, keeping 10% of daily events
+// gives a mean of 10 days. The result is exponential, even if the original time is not.
+func thinned(every dist.Law, share model.Prob) dist.Law {
+	return dist.Exponential{MeanTime: every.Mean() / share.P}
+}
+
+// addModeToAll appends mode to the failure modes of each of parts, and returns the index that it has in each.
+func (b *Builder) addModeToAll(parts []int, mode model.Mode) []int {
+	var indexes []int
+	for _, part := range parts {
+		p := &b.Sys.Parts[part]
+		indexes = append(indexes, len(p.Modes))
+		p.Modes = append(p.Modes, mode)
+	}
+	return indexes
+}

@@ -1,0 +1,2 @@
+// Package units parses numbers with units, and calculates with them exactly.
+package units
