@@ -16,7 +16,7 @@ jobs:
         with:
           fetch-depth: 0
       - name: The address is this repository's
-        run: grep -qxF "$ADDRESS" .github/address || { echo "::error file=.github/address::write $ADDRESS here, then UPDATE=1 go test ./cmd -run Address"; exit 1; }
+        run: grep -qxF "$ADDRESS" .github/address || { echo "::error file=.github/address::write $ADDRESS here, then UPDATE=1 go test ./cmd/internal/integration -run Address"; exit 1; }
       - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod

@@ -1,0 +1,104 @@
+package integration_test
+
+import (
+	"encoding/json"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/cmd"
+	"nines/model"
+	"nines/model/modeltest"
+)
+
+const meantFolder = repo + "/testdata/meant"
+
+// A meantRow is the expectation for one model in testdata/meant/right.json.
+type meantRow struct {
+	File, Target     string
+	Measure          model.Measure
+	Value, Tolerance float64 // from a closed formula; the tolerance is relative
+	At               string  // the time of the measure; "" for the mission time
+	Said             string  // text that a diagnostic must contain, if the model does not mean what its author meant
+}
+
+// maxMisread is the number of models that may give a diagnostic instead of the right value. Do not raise it.
+const maxMisread = 4
+
+// TestMeant evaluates models that were written the way a new user might write them. Each model's header gives the
+// intended value. nines must either return that value, or print a message that shows how to correct the model.
+func TestMeant(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	var rows []meantRow
+	table, err := os.ReadFile(filepath.Join(meantFolder, "right.json"))
+	if err == nil {
+		err = json.Unmarshal(table, &rows)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, _ := filepath.Glob(filepath.Join(meantFolder, "*.nines"))
+	if len(files) == 0 {
+		t.Fatal("there are no models")
+	}
+	for _, file := range files {
+		if !slices.ContainsFunc(rows, func(row meantRow) bool { return row.File == filepath.Base(file) }) {
+			t.Errorf("%s has no row in right.json", file)
+		}
+	}
+	misread := 0
+	for _, row := range rows {
+		if row.Said != "" {
+			misread++
+		}
+		t.Run(row.File, func(t *testing.T) {
+			checkMeant(t, row)
+		})
+	}
+	if misread > maxMisread {
+		t.Errorf("%d models do not mean what their authors meant, want at most %d", misread, maxMisread)
+	}
+}
+
+// checkMeant runs `nines eval` on the model of a row. If row.Said is set, a diagnostic must contain that text.
+// Otherwise the command must succeed, and the measure of the target must equal row.Value within the tolerance.
+func checkMeant(t *testing.T, row meantRow) {
+	args := []string{"eval", filepath.Join(meantFolder, row.File), "--format", "json"}
+	if row.At != "" {
+		args = append(args, "--at", row.At)
+	}
+	var out, said strings.Builder
+	status := cmd.Run(args, strings.NewReader(""), &out, &said)
+	var answer struct {
+		Results []struct {
+			Name     string
+			Measures map[model.Measure]struct{ Value *float64 }
+		}
+		Diagnostics []struct{ Summary, Help string }
+	}
+	err := json.Unmarshal([]byte(out.String()), &answer)
+	for _, d := range answer.Diagnostics {
+		said.WriteString(d.Summary + "; " + d.Help + "\n")
+	}
+	if row.Said != "" {
+		if !strings.Contains(said.String(), row.Said) {
+			t.Errorf("no diagnostic says %q:\n%s", row.Said, said.String())
+		}
+		return
+	}
+	if err != nil || status != 0 {
+		t.Fatalf("exit status %d, JSON error %v:\n%s", status, err, said.String())
+	}
+	got := math.NaN()
+	for _, r := range answer.Results {
+		if value := r.Measures[row.Measure].Value; r.Name == row.Target && value != nil {
+			got = *value
+		}
+	}
+	if !(math.Abs(got-row.Value) <= row.Tolerance*row.Value) {
+		t.Errorf("the %s of %s is %g, want %g", row.Measure, row.Target, got, row.Value)
+	}
+}

@@ -1,0 +1,80 @@
+package integration_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// TestFixReadsTheSameEverywhere checks that check, the row of the report and its first screen give one fix for a missed
+// SLO, with its assumptions. If that fix is not enough, the first screen has the plan.
+func TestFixReadsTheSameEverywhere(t *testing.T) {
+	const parts = `component pg { fails every 100d repair 2h }
+component mq { fails every 100d repair 1h }
+service store { runs pg }
+`
+	for _, test := range []struct{ name, model, fix, assumes, conclusion string }{
+		{
+			name:       "instant failover",
+			model:      parts + "service app { needs store }\nslo app 99.99%",
+			fix:        "fix: add a second store.pg",
+			assumes:    "instant failover.",
+			conclusion: "add a second store.pg, assuming instant failover.",
+		},
+		{
+			name:       "two steps",
+			model:      parts + "service app { needs store, mq }\nslo app 99.99%",
+			fix:        "try first: add a second store.pg",
+			assumes:    "instant failover.",
+			conclusion: "add a second store.pg; add a second mq, assuming instant failover.",
+		},
+		{
+			name:    "second provider",
+			model:   parts + "external sms { availability 99.5% repair 1h }\nservice app { needs mq, sms }\nslo app 99.8%",
+			fix:     "fix: add an independent fallback for sms",
+			assumes: "a 30 s failover, and an independent second provider",
+			conclusion: "add an independent fallback for sms. This takes a second provider, " +
+				"because the team's own changes cannot reach the SLO.",
+		},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			file := reportModel(t, test.model)
+			_, checked, _ := run("check", file)
+			whole := page(t, file)
+			for output, text := range map[string]string{"check": checked, "report": whole} {
+				text = strings.Join(strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(text, " ")), " ")
+				for _, want := range []string{test.fix + " → ", "Fixes assume " + test.assumes} {
+					if !strings.Contains(text, want) {
+						t.Errorf("%s has no %q; check says\n%s", output, want, checked)
+					}
+				}
+			}
+			if want := "To meet it: " + test.conclusion; !strings.Contains(firstScreen(whole), want) {
+				t.Errorf("no %q in\n%s", want, firstScreen(whole))
+			}
+		})
+	}
+}
+
+// TestFirstScreenWithoutSLO checks that the report says so if no requirement is set. It also checks that the many nines of a
+// dependency cast no doubt on the service.
+func TestFirstScreenWithoutSLO(t *testing.T) {
+	const design = `component web { fails every 1y repair 1m }
+component db { fails every 100d repair 2h }
+service front { runs web x 3 }
+service app { needs front, db }
+`
+	for requirement, want := range map[string]string{
+		"":                       "No SLO is set for availability. There is no error budget to compare the downtime with. To reduce the downtime: add a second db.",
+		"require app.mttf >= 1y": "Requirement “app.mttf >= 1y” missed. The prediction is 100 d. To meet it: add a second db, with instant failover.",
+	} {
+		whole := page(t, reportModel(t, design+requirement))
+		screen := firstScreen(whole)
+		if !strings.Contains(screen, want) {
+			t.Errorf("want %q in\n%s", want, screen)
+		}
+		if strings.Contains(screen, "optimistic") || !strings.Contains(whole, "Results above 9 nines (front)") {
+			t.Errorf("the note on front belongs only below the first screen:\n%s", screen)
+		}
+	}
+}
