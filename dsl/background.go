@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"nines/dsl/internal/symbols"
+	"nines/model"
 )
 
 // markBackground marks the targets that these comments of an imported model list. It ignores unknown names.
@@ -12,12 +13,12 @@ import (
 //	# [background: mailer, backup]  users do not call these
 //	# [public: shop, admin]         users can call these
 //	# [entry: shop]                 this gets the headline
-func (b *builder) markBackground(src *symbols.SourceFile) {
+func markBackground(sys *model.System, src *symbols.SourceFile) {
 	background := markedNames(src, "background")
 	public := markedNames(src, "public")
 	entries := markedNames(src, "entry")
-	for i := range b.Sys.Targets {
-		t := &b.Sys.Targets[i]
+	for i := range sys.Targets {
+		t := &sys.Targets[i]
 		t.Background = slices.Contains(background, t.Name)
 		t.Public = slices.Contains(public, t.Name)
 		t.Entry = slices.Contains(entries, t.Name)

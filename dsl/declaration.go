@@ -1,6 +1,7 @@
 package dsl
 
 import (
+	"slices"
 	"strings"
 
 	"nines/dsl/internal/diag"
@@ -66,6 +67,18 @@ func (src *Source) Uses() []string {
 	var names []string
 	for _, use := range usesIn(src.main.File.Statements) {
 		names = append(names, use.File.Value())
+	}
+	return names
+}
+
+// Scenarios returns the distinct names of the scenarios in a model file, in file order.
+func Scenarios(name string, src []byte) []string {
+	file, _ := syntax.Parse(name, src)
+	var names []string
+	for _, s := range file.Statements {
+		if s, ok := s.(*syntax.Scenario); ok && !slices.Contains(names, s.Title.Value()) {
+			names = append(names, s.Title.Value())
+		}
 	}
 	return names
 }

@@ -80,8 +80,16 @@ func (x *Index) addFile(src *symbols.SourceFile, prefix string) *symbols.Namespa
 
 // addSymbol declares a name in the namespace s, records the declaration as its first mention, and returns its symbol.
 // If the name is declared twice, lookups still find the first declaration.
-func (x *Index) addSymbol(s *symbols.Namespace, keyword string, name *syntax.Name, statement syntax.Statement) *symbols.Symbol {
-	sym := &symbols.Symbol{Kind: symbols.Kind(keyword), Name: name, Decl: statement, Space: s, FullName: s.Prefix + name.Text}
+func (x *Index) addSymbol(
+	s *symbols.Namespace, keyword string, name *syntax.Name, statement syntax.Statement,
+) *symbols.Symbol {
+	sym := &symbols.Symbol{
+		Kind:     symbols.Kind(keyword),
+		Name:     name,
+		Decl:     statement,
+		Space:    s,
+		FullName: s.Prefix + name.Text,
+	}
 	if _, twice := s.Names[name.Text]; !twice {
 		s.Names[name.Text] = len(s.Symbols)
 	}

@@ -1,4 +1,5 @@
-// Package declare declares the names of a model and of the files that it uses, and sets its params.
+// Package declare fills the symbol table. It declares the names of a model and of the files that it uses, finds out
+// which components are templates or failure domains, and sets the params. It reserves nodes, but creates no parts.
 package declare
 
 import (
@@ -7,7 +8,7 @@ import (
 	"nines/dsl/syntax"
 )
 
-// A Declarer holds the state of this stage for one load.
+// A Declarer holds the files that one load has declared, their size so far, and the overrides from outside the model.
 type Declarer struct {
 	*resolve.Resolver
 
@@ -24,7 +25,7 @@ type Declarer struct {
 	Refused         bool // the model has too many parts to create any, so the remaining passes are skipped
 }
 
-// New returns a Declarer that builds on the stage below it.
+// New returns a Declarer that adds its symbols to r.
 func New(r *resolve.Resolver) *Declarer {
 	return &Declarer{
 		Resolver:     r,

@@ -14,7 +14,7 @@ import (
 // declareInlineRange declares a param in s for the uncertainty range g, which is written inside a clause such as
 // `repair 30m (10m to 90m)`. The param is named after place, a description of that clause. If the name is taken, it
 // gets a number at the end.
-func (b *Declarer) declareInlineRange(s *symbols.Namespace, place string, g *syntax.Guess) {
+func (dc *Declarer) declareInlineRange(s *symbols.Namespace, place string, g *syntax.Guess) {
 	unique := place
 	for n := 2; ; n++ {
 		if _, taken := s.Names[unique]; !taken {
@@ -22,10 +22,10 @@ func (b *Declarer) declareInlineRange(s *symbols.Namespace, place string, g *syn
 		}
 		unique = fmt.Sprintf("%s %d", place, n)
 	}
-	if b.InlineRangeNames == nil {
-		b.InlineRangeNames = map[*syntax.Guess]string{}
+	if dc.InlineRangeNames == nil {
+		dc.InlineRangeNames = map[*syntax.Guess]string{}
 	}
-	b.InlineRangeNames[g] = unique
+	dc.InlineRangeNames[g] = unique
 	value := g.X
 	if value == nil { // only the range is written
 		value = &syntax.Call{
@@ -35,27 +35,27 @@ func (b *Declarer) declareInlineRange(s *symbols.Namespace, place string, g *syn
 		}
 	}
 	name := &syntax.Name{Span: g.Span, Text: unique}
-	b.declare(s, symbols.ParamKind, name, &syntax.Param{Name: name, Value: value, Range: g.Range})
+	dc.declare(s, symbols.ParamKind, name, &syntax.Param{Name: name, Value: value, Range: g.Range})
 }
 
 // SetParams evaluates every param and adds it to the system. It also checks all overrides, including those in
 // scenarios that are not selected.
-func (b *Declarer) SetParams() {
-	for sym := range b.AllSymbols() {
+func (dc *Declarer) SetParams() {
+	for sym := range dc.AllSymbols() {
 		if sym.Kind != symbols.ParamKind {
 			continue
 		}
-		if q := b.EvalParam(sym); q.Valid() {
-			b.Sys.Params = append(b.Sys.Params, b.modelParam(sym, q))
+		if q := dc.EvalParam(sym); q.Valid() {
+			dc.Sys.Params = append(dc.Sys.Params, dc.modelParam(sym, q))
 		}
 	}
-	b.checkOverrides()
+	dc.checkOverrides()
 }
 
 // modelParam returns the entry of System.Params for the param sym, which has the given value.
-func (b *Declarer) modelParam(sym *symbols.Symbol, value units.Quantity) model.Param {
+func (dc *Declarer) modelParam(sym *symbols.Symbol, value units.Quantity) model.Param {
 	p := sym.Param
-	result := model.Param{Name: sym.FullName, Value: b.ToFloat(value, p.Declared), Worth: value.String()}
+	result := model.Param{Name: sym.FullName, Value: dc.ToFloat(value, p.Declared), Worth: value.String()}
 	if hasRange := p.Low.Valid(); !hasRange {
 		return result
 	}
@@ -64,7 +64,7 @@ func (b *Declarer) modelParam(sym *symbols.Symbol, value units.Quantity) model.P
 	from, to := p.Declared.Extent().Pos.Offset, p.Bounds.EndPos.Offset
 	written := sym.Space.File().Source.Text[from:to]
 	result.Text = strings.Join(strings.Fields(string(written)), " ")
-	result.Low = b.ToFloat(p.Low, p.Declared)
-	result.High = b.ToFloat(p.High, p.Declared)
+	result.Low = dc.ToFloat(p.Low, p.Declared)
+	result.High = dc.ToFloat(p.High, p.Declared)
 	return result
 }

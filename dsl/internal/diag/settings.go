@@ -15,7 +15,7 @@ import (
 // automatically. WarnUnusedSettings reports whatever is left, so a clause that no pass reads cannot go unnoticed.
 //
 // Some settings enter the model, but act only together with something else, as `capacity` does with `demand`. For
-// these, dsl/effects.go examines the system and calls UsedIf.
+// these, package lint examines the system and calls UsedIf.
 //
 // Both records are kept by source position. All copies of a declaration therefore share them, and a setting is used if
 // any copy uses it.

@@ -1,3 +1,5 @@
+// Package eval evaluates the quantities, params and probability distributions of a model, and checks their units and
+// ranges. A param is evaluated when it is first used, so the order of declarations does not matter.
 package eval
 
 import (
@@ -19,7 +21,7 @@ import (
 // a zero value after one. Many take an argument named what, which is the subject of their error messages, such as
 // "`repair`" or "The array size".
 type Evaluator struct {
-	*symbols.Scope                         // looks up names in the namespace here, and reports diagnostics
+	*symbols.Scope                         // looks up names in the namespace Here, and reports diagnostics
 	paramStack     []*symbols.Symbol       // the stack of params that are being evaluated
 	OpenFile       symbols.Opener          // Options.Open
 	fix            Fixer                   // Options.Fix
@@ -27,7 +29,7 @@ type Evaluator struct {
 
 	literals map[string]units.Quantity // the values of the valid numbers so far, by their text
 
-	// earlier evaluates the quantities of requirements that come from an earlier version. Otherwise it is nil.
+	// Earlier evaluates the quantities of requirements that come from an earlier version. Otherwise it is nil.
 	Earlier func(q syntax.Quantity, in *symbols.Namespace) units.Quantity
 
 	quantiles        map[string]float64       // Options.Quantiles: the quantile at which to evaluate each uncertain param
@@ -117,7 +119,7 @@ func (v *Evaluator) Eval(q syntax.Quantity) units.Quantity {
 func (v *Evaluator) evalName(q *syntax.Name) units.Quantity {
 	length, isRate := syntax.Period(q.Text) // a bare unit such as "y", or a whole duration such as "3mo"
 	if length != "" && v.IsUndeclared(q.Text) {
-		if _, isBareUnit := units.Units[length]; isBareUnit {
+		if _, isBareUnit := units.ByName[length]; isBareUnit {
 			length = "1" + length
 		}
 		period, _ := units.ParseNumber(length)
@@ -151,7 +153,7 @@ func (v *Evaluator) evalName(q *syntax.Name) units.Quantity {
 	return value
 }
 
-// evalCall evaluates a call of min, max, floor, ceil or the internal function medianFunc, which gives the median of an
+// evalCall evaluates a call of min, max, floor, ceil or the internal function MedianFunc, which gives the median of an
 // uncertainty range. It reports arguments of the wrong dimension or number.
 func (v *Evaluator) evalCall(q *syntax.Call) units.Quantity {
 	args := make([]units.Quantity, len(q.Args))
@@ -235,7 +237,7 @@ func (v *Evaluator) evalPer(q *syntax.Per) units.Quantity {
 	if x.Invalid() {
 		return units.Quantity{}
 	}
-	if _, known := units.Units[q.Unit.Text]; !known {
+	if _, known := units.ByName[q.Unit.Text]; !known {
 		v.reportLiteral(q.Unit.Span, units.UnknownUnit(q.Unit.Text))
 		return units.Quantity{}
 	}
@@ -288,7 +290,9 @@ func (v *Evaluator) EvalAs(q syntax.Quantity, what string, dim units.Dimension) 
 
 // checkDimension returns got, the value of q, if it has the dimension dim or is already invalid. Otherwise it reports
 // an error, with what as its subject, and returns the zero quantity.
-func (v *Evaluator) checkDimension(got units.Quantity, q syntax.Quantity, what string, dim units.Dimension) units.Quantity {
+func (v *Evaluator) checkDimension(
+	got units.Quantity, q syntax.Quantity, what string, dim units.Dimension,
+) units.Quantity {
 	if got.Valid() && got.Dim != dim {
 		// AsTyped replaces a keyword in what by the synonym that the user wrote.
 		v.Report("E031", q.Extent(),
@@ -305,7 +309,7 @@ func (v *Evaluator) dimensionHelp(q syntax.Quantity, what string, dim units.Dime
 	if own := forms.Of(strings.Trim(what, "`")); own != "" {
 		return own
 	}
-	return strings.TrimSpace(units.DimensionTexts[dim].Hint + " " + forms.Of(v.ClauseKeywordAt(q.Extent().Pos)))
+	return strings.TrimSpace(dim.Hint() + " " + forms.Of(v.ClauseKeywordAt(q.Extent().Pos)))
 }
 
 // ToFloat converts q to a float64 in base units. If q is out of range, it reports an error and returns 0. The
@@ -329,10 +333,24 @@ func (v *Evaluator) EvalPositive(q syntax.Quantity, what string, dim units.Dimen
 		return 0
 	case got.Value.Sign() <= 0:
 		v.Report("E034", q.Extent(), "%s must be greater than zero, but it is %s.", v.AsTyped(what, q), got).
-			Help("%s", units.DimensionTexts[dim].Hint)
+			Help("%s", dim.Hint())
 		return 0
 	}
 	return v.ToFloat(got, q)
+}
+
+// EvalLoss evaluates a time of lost writes in seconds, such as a `lag`, which may be 0.
+func (v *Evaluator) EvalLoss(x syntax.Quantity, what string) float64 {
+	got := v.EvalAs(x, what, units.DurationDim)
+	if got.Invalid() {
+		return 0
+	}
+	if got.Value.Sign() < 0 {
+		v.Report("E034", x.Extent(), "%s cannot be negative, but this is %s.", what, got).
+			Help("Use a time of zero or more.")
+		return 0
+	}
+	return v.ToFloat(got, x)
 }
 
 // EvalProbability evaluates q as a probability and its complement, each rounded once from the exact value. It reports
@@ -415,21 +433,4 @@ func (v *Evaluator) EvalWholeNumber(q syntax.Count, what string, least, most int
 		return int(got.Value.Num().Int64())
 	}
 	return 0
-}
-
-// A Fixer reports whether a plain duration is to be read as a fixed time.
-type Fixer func(keyword, text string, pos model.Pos) bool
-
-// delayKeywords are the keywords of the times that add to the length of an outage.
-var delayKeywords = []string{
-	"detect", "switch", "else", "elect", "rollback", "restore", "resync", "cold start", "travel", "for", "repair",
-}
-
-// isFixed reports whether Options.Fix selects the plain duration t. what is its keyword in backquotes.
-func (v *Evaluator) isFixed(t syntax.Time, what string) bool {
-	keyword := strings.Trim(what, "`")
-	if v.fix == nil || !slices.Contains(delayKeywords, keyword) || v.Eval(t).Dim != units.DurationDim { // not a repair rate
-		return false
-	}
-	return v.fix(keyword, v.SourceOf(t), v.Pos(t.Extent()))
 }

@@ -13,23 +13,24 @@ import (
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/units"
 	"nines/dsl/syntax"
+	"nines/model"
 	"nines/model/dist"
 )
 
-// A zeroPolicy says whether a time may be 0s.
-type zeroPolicy bool
+// A ZeroPolicy says whether a time may be 0s.
+type ZeroPolicy bool
 
 const (
-	NonZero     zeroPolicy = false
-	ZeroAllowed zeroPolicy = true
+	NonZero     ZeroPolicy = false
+	ZeroAllowed ZeroPolicy = true
 )
 
 // EvalTime evaluates a time as a probability distribution in seconds. A plain duration is the mean of an exponential
 // distribution. The exception is 0s, which is a fixed time. The argument what names the value in error messages, as in
 // "`repair`".
 //
-// evalTime returns nil if t is nil. If t is invalid, it reports an error and returns nil.
-func (v *Evaluator) EvalTime(t syntax.Time, what string, zero zeroPolicy) dist.Law {
+// EvalTime returns nil if t is nil. If t is invalid, it reports an error and returns nil.
+func (v *Evaluator) EvalTime(t syntax.Time, what string, zero ZeroPolicy) dist.Law {
 	if t == nil {
 		return nil
 	}
@@ -37,7 +38,7 @@ func (v *Evaluator) EvalTime(t syntax.Time, what string, zero zeroPolicy) dist.L
 		law := v.evalDistribution(l)
 		if law != nil && zero == NonZero && law.Mean() == 0 {
 			v.Report("E034", l.Span, "%s must be greater than zero, but it is 0s.", v.AsTyped(what, l)).
-				Help("%s", units.DimensionTexts[units.DurationDim].Hint)
+				Help("%s", units.DurationDim.Hint())
 			return nil
 		}
 		return law
@@ -45,7 +46,7 @@ func (v *Evaluator) EvalTime(t syntax.Time, what string, zero zeroPolicy) dist.L
 	return v.timeWithMean(v.EvalAs(t, what, units.DurationDim), t, what, zero)
 }
 
-// EvalRepair evaluates a repair time like evalTime, but also accepts a repair rate, such as `0.5/h`. It refuses a
+// EvalRepair evaluates a repair time like EvalTime, but also accepts a repair rate, such as `0.5/h`. It refuses a
 // word such as `daily`, which describes a schedule and not a rate.
 func (v *Evaluator) EvalRepair(t syntax.Time) dist.Law {
 	const what = "`repair`"
@@ -62,9 +63,27 @@ func (v *Evaluator) EvalRepair(t syntax.Time) dist.Law {
 	return v.timeWithMean(v.checkDimension(got, t, what, units.DurationDim), t, what, NonZero)
 }
 
-// timeWithMean returns the distribution for the plain duration q, which is the value of t; see evalTime. It reports an
+// A Fixer reports whether a plain duration is to be read as a fixed time.
+type Fixer func(keyword, text string, pos model.Pos) bool
+
+// delayKeywords are the keywords of the times that add to the length of an outage.
+var delayKeywords = []string{
+	"detect", "switch", "else", "elect", "rollback", "restore", "resync", "cold start", "travel", "for", "repair",
+}
+
+// isFixed reports whether Options.Fix selects the plain duration t. what is its keyword in backquotes.
+func (v *Evaluator) isFixed(t syntax.Time, what string) bool {
+	keyword := strings.Trim(what, "`")
+	if v.fix == nil || !slices.Contains(delayKeywords, keyword) ||
+		v.Eval(t).Dim != units.DurationDim { // not a repair rate
+		return false
+	}
+	return v.fix(keyword, v.SourceOf(t), v.Pos(t.Extent()))
+}
+
+// timeWithMean returns the distribution for the plain duration q, which is the value of t; see EvalTime. It reports an
 // error and returns nil if q is negative, or is zero where that is not allowed.
-func (v *Evaluator) timeWithMean(q units.Quantity, t syntax.Time, what string, zero zeroPolicy) dist.Law {
+func (v *Evaluator) timeWithMean(q units.Quantity, t syntax.Time, what string, zero ZeroPolicy) dist.Law {
 	switch {
 	case q.Invalid(): // invalid, and already reported
 		return nil
@@ -76,7 +95,7 @@ func (v *Evaluator) timeWithMean(q units.Quantity, t syntax.Time, what string, z
 			rule = "not be negative"
 		}
 		v.Report("E034", t.Extent(), "%s must %s, but it is %s.", v.AsTyped(what, t), rule, q).
-			Help("%s", units.DimensionTexts[units.DurationDim].Hint)
+			Help("%s", units.DurationDim.Hint())
 		return nil
 	}
 	law := v.Exponential(v.ToFloat(q, t), t)
@@ -234,7 +253,7 @@ func (v *Evaluator) reportUnknownForm(l *syntax.Law, family *dist.Family, labels
 	} else {
 		d = v.Report("E038", l.Span, "`%s` cannot be defined by these arguments: %s.", name, strings.Join(words, ", "))
 	}
-	d.Help("Write it like `%s`. The general form is %s.", ExampleOf(dist.Lookup(name)), family.Usage())
+	d.Help("Write it like `%s`. The general form is %s.", exampleOf(dist.Lookup(name)), family.Usage())
 }
 
 // evalBranches evaluates arguments such as `90%: 10m, 10%: 4h`, and returns the probability and the mean time in
@@ -260,8 +279,8 @@ func (v *Evaluator) evalBranches(l *syntax.Law) []float64 {
 	return args
 }
 
-// ExampleOf returns a valid distribution of a family, as model text.
-func ExampleOf(family *dist.Family) string {
+// exampleOf returns a valid distribution of a family, as model text.
+func exampleOf(family *dist.Family) string {
 	var args []string
 	for i, p := range family.Forms[0].Parameters {
 		value := "2"

@@ -4,7 +4,6 @@ import (
 	"math"
 	"math/big"
 	"slices"
-	"strings"
 
 	"nines/dsl/internal/symbols"
 	"nines/dsl/internal/units"
@@ -54,12 +53,12 @@ func (v *Evaluator) reportParamCycle(sym *symbols.Symbol) {
 	}
 	v.Report("E037", at,
 		"Param `%s` is defined in terms of itself: %s.",
-		sym.Name.Text, JoinNames(append(slices.Clone(cycle), sym), " -> ")).
+		sym.Name.Text, symbols.JoinNames(append(slices.Clone(cycle), sym), " -> ")).
 		Help("Give one of these params a plain value.")
 }
 
 // computeParam evaluates the param sym, which must be unevaluated. It stores the value, and whether that is uncertain,
-// in sym.param.
+// in sym.Param.
 func (v *Evaluator) computeParam(sym *symbols.Symbol) {
 	p := sym.Param
 	v.paramStack = append(v.paramStack, sym)
@@ -202,17 +201,8 @@ func (v *Evaluator) EvalOverride(sym *symbols.Symbol, q syntax.Quantity, dim uni
 	if value.Valid() && value.Dim != dim {
 		v.Report("E071", q.Extent(), "Param `%s` is %s, so it cannot be set to %s.", sym.Name.Text, dim, value.Describe()).
 			Related(v.DeclaredAt(sym)).
-			Help("%s", units.DimensionTexts[dim].Hint)
+			Help("%s", dim.Hint())
 		return units.Quantity{}
 	}
 	return value
-}
-
-// JoinNames returns the names of the symbols, separated by between.
-func JoinNames(symbols []*symbols.Symbol, between string) string {
-	names := make([]string, len(symbols))
-	for i, sym := range symbols {
-		names[i] = sym.Name.Text
-	}
-	return strings.Join(names, between)
 }

@@ -17,7 +17,8 @@ func (v *Evaluator) evalParamValue(q syntax.Quantity) units.Quantity {
 	hours, _ := q.(*syntax.Hours)
 	switch q := q.(type) {
 	case *syntax.Name:
-		if sym := v.Here.Lookup(q.Text); sym != nil && sym.Kind == symbols.ParamKind && v.Find(q.Text, q.Span, symbols.ParamKind) != nil {
+		sym := v.Here.Lookup(q.Text)
+		if sym != nil && sym.Kind == symbols.ParamKind && v.Find(q.Text, q.Span, symbols.ParamKind) != nil {
 			return v.EvalParam(sym)
 		}
 		if v.IsUndeclared(q.Text) && q.Text != "daily" { // `daily` is a rate
@@ -36,8 +37,19 @@ func (v *Evaluator) evalParamValue(q syntax.Quantity) units.Quantity {
 	return units.Quantity{Value: seconds, Dim: units.HoursDim, Hours: hours}
 }
 
-// EvalHours returns the hours that h gives directly or through a param. It returns nil after an error.
-func (v *Evaluator) EvalHours(h *syntax.Hours) *syntax.Hours {
+// EvalHours returns the hours of the week that h selects. It returns nil if h is nil, invalid or covers the whole week.
+func (v *Evaluator) EvalHours(h *syntax.Hours) *model.Hours {
+	if h != nil {
+		h = v.writtenHours(h)
+	}
+	if h == nil || h.Week.Share() == 1 { // Share is the fraction of the week that is covered
+		return nil
+	}
+	return &h.Week
+}
+
+// writtenHours returns the hours that h gives directly or through a param. It returns nil after an error.
+func (v *Evaluator) writtenHours(h *syntax.Hours) *syntax.Hours {
 	v.MarkUsed(h)
 	name := h.Param
 	if name == nil {

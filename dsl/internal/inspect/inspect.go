@@ -3,8 +3,10 @@
 package inspect
 
 import (
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"nines/dsl/syntax"
 	"nines/model"
@@ -110,3 +112,97 @@ func RefText(ref *syntax.Ref) string {
 	}
 	return text.String()
 }
+
+// Unparen returns x without enclosing parentheses. It also unwraps a member list that is only a reference.
+func Unparen(x syntax.Expr) syntax.Expr {
+	for {
+		switch p := x.(type) {
+		case *syntax.ParenExpr:
+			x = p.X
+		case *syntax.Members:
+			isOnlyReference := p.Part != nil && !HasCount(p) && !HasSizeOrPlace(p)
+			if !isOnlyReference {
+				return x
+			}
+			x = p.Part // expandCopies produces this form when there is only one copy
+		default:
+			return x
+		}
+	}
+}
+
+// ExprName returns the text of x for a message if x is a reference, and "..." otherwise.
+func ExprName(x syntax.Expr) string {
+	if ref, ok := Unparen(x).(*syntax.Ref); ok {
+		return RefText(ref)
+	}
+	return "..."
+}
+
+// HasOptions reports whether a dependency has any option, such as `via`, `tolerates` or `to start`.
+func HasOptions(need *syntax.Need) bool { return need.Said() }
+
+// LastOfType returns the last clause of type T, or nil if there is none.
+func LastOfType[T syntax.Clause](clauses []syntax.Clause) (last T) {
+	for _, c := range syntax.OfType[T](clauses) {
+		last = c
+	}
+	return last
+}
+
+// ProtectionOptions returns the `lag` and the `backup` of a declaration. Either may be nil.
+func ProtectionOptions(decl syntax.Statement) (syntax.Quantity, *syntax.Backup) {
+	switch s := decl.(type) {
+	case *syntax.Standby:
+		return s.Lag, s.Backup
+	case *syntax.Store:
+		return nil, s.Backup
+	case *syntax.Component:
+		if backups := syntax.OfType[*syntax.Backup](s.Clauses); backups != nil {
+			return nil, backups[0]
+		}
+	}
+	return nil, nil
+}
+
+// IsProtected reports whether a declaration has `lag` or `backup`.
+func IsProtected(decl syntax.Statement) bool {
+	lag, backup := ProtectionOptions(decl)
+	return lag != nil || backup != nil
+}
+
+// NeedsOf returns the items of all `needs` clauses of a component, except its start dependencies.
+func NeedsOf(d *syntax.Component) (list []*syntax.Need) {
+	for _, needs := range syntax.OfType[*syntax.Needs](d.Clauses) {
+		// In `needs 2 of a, b, c to start`, the parser attaches `to start` only to c. It also applies to a and b,
+		// unless they have options of their own.
+		listIsToStart := needs.Items[len(needs.Items)-1].ToStart != nil
+		for _, need := range needs.Items {
+			toStart := need.ToStart != nil || (listIsToStart && !HasOptions(need))
+			if !toStart {
+				list = append(list, need)
+			}
+		}
+	}
+	return list
+}
+
+// EndsWithIndex reports whether the last name in ref has an index, as in `web.pod[2]`.
+func EndsWithIndex(ref *syntax.Ref) bool { return ref.Path[len(ref.Path)-1].Index != nil }
+
+// ApparentNames returns the names that text appears to declare. The text does not have to parse.
+func ApparentNames(text []byte) []string {
+	var names []string
+	for _, match := range declarationPattern().FindAllSubmatch(text, -1) {
+		names = append(names, string(match[1]))
+	}
+	return names
+}
+
+// declarationPattern matches text that looks like the start of a declaration: a keyword, white space and a name. Its
+// submatch is the name, which starts with a letter or "_".
+var declarationPattern = sync.OnceValue(func() *regexp.Regexp {
+	const keywords = `param|component|domain|service|pool|quorum|vote|bft|standby|crew|maintenance|network|` +
+		`detector|store|cache|system`
+	return regexp.MustCompile(`\b(?:` + keywords + `)\s+([\pL_][\pL\pN\pM_-]*)`)
+})

@@ -13,23 +13,23 @@ const maxCompareWork = 200_000
 
 // warnFallbacks warns about each fallback that shares a single point of failure with its primary, such as a database
 // that both need. It finds the single points of failure of every node from the structure of the graph alone.
-func (b *Checker) warnFallbacks() {
-	if !slices.ContainsFunc(b.Sys.Nodes, func(n model.Node) bool { return n.Kind == model.Else }) {
+func (ck *Checker) warnFallbacks() {
+	if !slices.ContainsFunc(ck.Sys.Nodes, func(n model.Node) bool { return n.Kind == model.Else }) {
 		return
 	}
-	points := make([][]int, len(b.Sys.Nodes)) // by node: the parts that are single points of failure, sorted
-	known := make([]bool, len(b.Sys.Nodes))   // by node: points has been calculated
+	points := make([][]int, len(ck.Sys.Nodes)) // by node: the parts that are single points of failure, sorted
+	known := make([]bool, len(ck.Sys.Nodes))   // by node: points has been calculated
 	work := 0
 	// Visit the strongly connected components of the graph from the bottom up, so that children come first.
-	for _, node := range slices.Concat(model.NewStructure(b.Sys).Components...) {
+	for _, node := range slices.Concat(model.NewStructure(ck.Sys).Components...) {
 		if work >= maxGroupWork {
 			return
 		}
-		n := &b.Sys.Nodes[node]
+		n := &ck.Sys.Nodes[node]
 		var set []int
 		switch {
 		case n.Kind == model.Leaf:
-			set = b.leafFailurePoints(n.Part)
+			set = ck.leafFailurePoints(n.Part)
 		case n.Kind == model.Not: // a failure below a negation does not take it down
 			set = nil
 		case len(n.Children) == 1:
@@ -48,23 +48,23 @@ func (b *Checker) warnFallbacks() {
 		}
 		primary, fallback := n.Children[0], n.Children[1]
 		if known[primary] && known[fallback] { // not always so on a dependency cycle
-			b.warnSharedFailurePoints(n, set)
+			ck.warnSharedFailurePoints(n, set)
 		}
 	}
 }
 
 // warnSharedFailurePoints warns that each of the given parts takes down both the primary and the fallback of n.
-func (b *Checker) warnSharedFailurePoints(n *model.Node, parts []int) {
+func (ck *Checker) warnSharedFailurePoints(n *model.Node, parts []int) {
 	primary, fallback := n.Children[0], n.Children[1]
-	if primary == fallback && b.Sys.Nodes[primary].Kind == model.Leaf {
+	if primary == fallback && ck.Sys.Nodes[primary].Kind == model.Leaf {
 		return // the warning about a repeated name (W111) is more specific
 	}
 	var names []string
 	for _, part := range parts {
-		names = append(names, b.Sys.Parts[part].Name)
+		names = append(names, ck.Sys.Parts[part].Name)
 	}
 	const most = 3 // names in the message
-	b.ReportAt("W108", n.Pos,
+	ck.ReportAt("W108", n.Pos,
 		"The primary and its fallback can fail together: both depend on %s.", diag.QuotedList(names, most)).
 		Help("Use a fallback with its own dependencies. If this is intended, add `# nines: ignore W108 REASON`.")
 }
@@ -100,17 +100,17 @@ func combinedFailurePoints(n *model.Node, points [][]int) []int {
 //
 // It leaves out an outer domain that is not an array, such as the only region around several zones. Everything shares
 // such a domain by design.
-func (b *Checker) leafFailurePoints(part int) []int {
+func (ck *Checker) leafFailurePoints(part int) []int {
 	var points []int
 	// Go outward from the part, through the failure domains around it.
 	cameFromDomain := false
-	for ; part != model.None; part = b.Sys.Parts[part].Place {
-		p := &b.Sys.Parts[part]
+	for ; part != model.None; part = ck.Sys.Parts[part].Place {
+		p := &ck.Sys.Parts[part]
 		isDomain := p.Kind == model.Domain
 		isOuterDomain := isDomain && cameFromDomain
 		canFail := len(p.Modes) > 0 || p.Static != nil // Static is a plain availability
 		if canFail {
-			sharedByDesign := isOuterDomain && !b.byName[p.Template].IsArray
+			sharedByDesign := isOuterDomain && !ck.symbolNamed(p.Template).IsArray
 			if !sharedByDesign {
 				points = append(points, part)
 			}
@@ -127,7 +127,7 @@ func (b *Checker) leafFailurePoints(part int) []int {
 // Each factor has a number. A plain factor such as `a` uses the index of its node. A redundant structure such as
 // `b or c` gets a number above all node indexes, and equivalent structures get the same number.
 type factorFinder struct {
-	builder     *Checker
+	checker     *Checker
 	byStructure map[string]int // by the canonical text of a structure
 	byNode      map[int]int    // by node: its number
 	work        int            // compared with maxCompareWork
@@ -142,7 +142,7 @@ func (f *factorFinder) factorsOf(node int) []int {
 	for len(stack) > 0 {
 		node := stack[len(stack)-1]
 		stack = stack[:len(stack)-1]
-		n := &f.builder.Sys.Nodes[node]
+		n := &f.checker.Sys.Nodes[node]
 		f.work += 1 + len(n.Children)
 		needsAll := n.Kind == model.AtLeast && n.K == len(n.Children)
 		isSeries := n.Kind == model.Series || n.Kind == model.Service || needsAll
@@ -156,7 +156,7 @@ func (f *factorFinder) factorsOf(node int) []int {
 		case hasDeploysOrLoad: // the node can fail while all its children are up, so it is a factor itself
 			list = append(list, node)
 		case isSeries: // only its children are factors
-		case !f.builder.neverFails(node):
+		case !f.checker.neverFails(node):
 			list = append(list, node)
 		}
 		for _, child := range n.Children {
@@ -180,7 +180,7 @@ func (f *factorFinder) numberOf(node int) int {
 		return node
 	}
 	f.byNode[node] = node // in case a cycle leads back to it
-	n := &f.builder.Sys.Nodes[node]
+	n := &f.checker.Sys.Nodes[node]
 	var children []string
 	for _, child := range n.Children {
 		children = append(children, fmt.Sprint(f.factorsOf(child)))
@@ -190,7 +190,7 @@ func (f *factorFinder) numberOf(node int) int {
 	}
 	text := fmt.Sprint(n.Kind, n.K, children)
 	if _, ok := f.byStructure[text]; !ok {
-		f.byStructure[text] = len(f.builder.Sys.Nodes) + len(f.byStructure) // the next number that is not a node index
+		f.byStructure[text] = len(f.checker.Sys.Nodes) + len(f.byStructure) // the next number that is not a node index
 	}
 	f.byNode[node] = f.byStructure[text]
 	return f.byNode[node]
@@ -199,16 +199,16 @@ func (f *factorFinder) numberOf(node int) int {
 // warnSameAlternatives warns about alternatives that depend on exactly the same components, and so give no redundancy.
 // It examines fallbacks and k-of-n nodes with k < n, and reports the first such pair in each. It skips lists of plain
 // components, nodes that warnFallbacks has warned about, and all further nodes once maxCompareWork is used up.
-func (b *Checker) warnSameAlternatives() {
-	f := &factorFinder{builder: b, byStructure: map[string]int{}, byNode: map[int]int{}}
-	for i := range b.Sys.Nodes {
-		n := &b.Sys.Nodes[i]
+func (ck *Checker) warnSameAlternatives() {
+	f := &factorFinder{checker: ck, byStructure: map[string]int{}, byNode: map[int]int{}}
+	for i := range ck.Sys.Nodes {
+		n := &ck.Sys.Nodes[i]
 		hasAlternatives := (n.Kind == model.AtLeast && n.K < len(n.Children)) || n.Kind == model.Else
 		if !hasAlternatives || f.work > maxCompareWork {
 			continue
 		}
 		// Skip lists of plain components, and fallbacks that warnFallbacks (W108) has already warned about.
-		if !b.Graph.HasCompositeChild(n) || b.HasDiagnostic("W108", n.Pos) {
+		if !ck.Graph.HasCompositeChild(n) || ck.HasDiagnostic("W108", n.Pos) {
 			continue
 		}
 		seen := map[string]int{} // by list of factors: the position of the latest child that has it
@@ -222,21 +222,21 @@ func (b *Checker) warnSameAlternatives() {
 			if !isDistinctTwin || !canFail {
 				continue
 			}
-			b.ReportAt("W136", n.Pos,
+			ck.ReportAt("W136", n.Pos,
 				"No redundancy: %s and %s depend on exactly the same components, so they always fail together.",
-				b.alternativeName(n, earlier), b.alternativeName(n, position)).
-				Help("%s", b.sameAlternativesHelp(needs))
+				ck.alternativeName(n, earlier), ck.alternativeName(n, position)).
+				Help("%s", ck.sameAlternativesHelp(needs))
 			break
 		}
 	}
 }
 
 // alternativeName returns the name of child i of n for a message, or "alternative N" if it has no name.
-func (b *Checker) alternativeName(n *model.Node, i int) string {
-	child := &b.Sys.Nodes[n.Children[i]]
+func (ck *Checker) alternativeName(n *model.Node, i int) string {
+	child := &ck.Sys.Nodes[n.Children[i]]
 	switch {
 	case child.Kind == model.Leaf:
-		return "`" + b.Sys.Parts[child.Part].Name + "`"
+		return "`" + ck.Sys.Parts[child.Part].Name + "`"
 	case child.Name != "":
 		return "`" + child.Name + "`"
 	}
@@ -246,14 +246,14 @@ func (b *Checker) alternativeName(n *model.Node, i int) string {
 // sameAlternativesHelp returns the help text for two alternatives that both have the factors in needs. It looks at the
 // first factor that is a part. If that part is a single declared component, the text shows how to give each
 // alternative its own instance. Otherwise the advice is general.
-func (b *Checker) sameAlternativesHelp(needs []int) string {
+func (ck *Checker) sameAlternativesHelp(needs []int) string {
 	first := slices.IndexFunc(needs, func(factor int) bool {
-		return factor < len(b.Sys.Nodes) && b.Sys.Nodes[factor].Kind == model.Leaf
+		return factor < len(ck.Sys.Nodes) && ck.Sys.Nodes[factor].Kind == model.Leaf
 	})
 	if first >= 0 {
-		part := &b.Sys.Parts[b.Sys.Nodes[needs[first]].Part]
+		part := &ck.Sys.Parts[ck.Sys.Nodes[needs[first]].Part]
 		// An empty Group means that the part is declared by itself, and is not a replica.
-		if part.Kind == model.Component && part.Group == "" && !b.byName[part.Template].IsArray {
+		if part.Kind == model.Component && part.Group == "" && !ck.symbolNamed(part.Template).IsArray {
 			return fmt.Sprintf("If each has its own `%s`, replace `%[1]s` with `all of %[1]s x 1` in both, "+
 				"which creates a separate instance. Do the same for any other component that they do not share.",
 				part.Name)

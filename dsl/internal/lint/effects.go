@@ -20,16 +20,16 @@ import (
 // does not come and go with the value of a param.
 
 // CheckEffects calls UsedIf for the settings whose effect depends on the rest of the finished system.
-func (b *Checker) CheckEffects() {
-	b.checkUnneededFailures()
-	b.checkPermanentSoftFailures()
-	b.checkDataLossEffects()
-	b.checkRunningEffects()
-	b.checkPoolEffects()
-	b.checkStandbyEffects()
-	b.checkLatencyEffects()
-	b.checkNetworkEffects()
-	b.checkSoftHitsEffects()
+func (ck *Checker) CheckEffects() {
+	ck.checkUnneededFailures()
+	ck.checkPermanentSoftFailures()
+	ck.checkDataLossEffects()
+	ck.checkRunningEffects()
+	ck.checkPoolEffects()
+	ck.checkStandbyEffects()
+	ck.checkLatencyEffects()
+	ck.checkNetworkEffects()
+	ck.checkSoftHitsEffects()
 }
 
 // anyIn reports whether some item of list is in set.
@@ -48,12 +48,12 @@ func relevantParts(sys *model.System) map[int]bool {
 
 // checkUnneededFailures examines the components and domains that the model mentions, but that no result depends on. An
 // unused declaration is the likely cause of that, so a model that has one is not examined.
-func (b *Checker) checkUnneededFailures() {
-	if len(b.Sys.Targets) == 0 || slices.ContainsFunc(b.Diagnostics(), (*diag.Diagnostic).ReportsUnusedDeclaration) {
+func (ck *Checker) checkUnneededFailures() {
+	if len(ck.Sys.Targets) == 0 || slices.ContainsFunc(ck.Diagnostics(), (*diag.Diagnostic).ReportsUnusedDeclaration) {
 		return
 	}
-	relevant := relevantParts(b.Sys)
-	for sym, c := range symbols.DeclaredAs[*syntax.Component](b.Scope) {
+	relevant := relevantParts(ck.Sys)
+	for sym, c := range symbols.DeclaredAs[*syntax.Component](ck.Scope) {
 		needed := anyIn(relevant, nodes.StartedParts(sym))
 		var why diag.Reason
 		if !needed {
@@ -64,7 +64,7 @@ func (b *Checker) checkUnneededFailures() {
 		for _, clause := range c.Clauses {
 			switch clause.(type) {
 			case *syntax.Fails, *syntax.Availability:
-				b.UsedIf(needed, clause, why)
+				ck.UsedIf(needed, clause, why)
 			}
 		}
 	}
@@ -73,19 +73,19 @@ func (b *Checker) checkUnneededFailures() {
 // checkPermanentSoftFailures examines the time to failure of each component that is never repaired. If only soft
 // dependencies lead to the component, it affects only the degraded time. That is a long-run average, which is the same
 // however early the component fails.
-func (b *Checker) checkPermanentSoftFailures() {
-	hard := b.Sys.Hard()
-	if hard == b.Sys { // there are no soft dependencies
+func (ck *Checker) checkPermanentSoftFailures() {
+	hard := ck.Sys.Hard()
+	if hard == ck.Sys { // there are no soft dependencies
 		return
 	}
 	canCauseOutage := sync.OnceValue(func() map[int]bool { return relevantParts(hard) })
-	for sym, c := range symbols.DeclaredAs[*syntax.Component](b.Scope) {
+	for sym, c := range symbols.DeclaredAs[*syntax.Component](ck.Scope) {
 		failures := syntax.OfType[*syntax.Fails](c.Clauses)
 		if len(failures) != 1 || failures[0].Repair != nil {
 			continue
 		}
 		if time := cmp.Or[syntax.Quantity](failures[0].Every, failures[0].At); time != nil {
-			b.UsedIf(anyIn(canCauseOutage(), nodes.StartedParts(sym)), time, diag.Reason{
+			ck.UsedIf(anyIn(canCauseOutage(), nodes.StartedParts(sym)), time, diag.Reason{
 				Cause: fmt.Sprintf("`%s` is a soft dependency that is never repaired, "+
 					"and degraded time is calculated only for the long run", sym.Name.Text),
 				Help: fmt.Sprintf("Add a `repair` time. For its chance to last through the mission, "+
@@ -97,34 +97,34 @@ func (b *Checker) checkPermanentSoftFailures() {
 
 // checkDataLossEffects examines each `loses data`, which acts only on the members of a store, and on a standby with
 // `lag` or `backup`.
-func (b *Checker) checkDataLossEffects() {
+func (ck *Checker) checkDataLossEffects() {
 	holdsData := map[int]bool{} // by part
-	for _, store := range b.Sys.Stores {
+	for _, store := range ck.Sys.Stores {
 		for _, member := range store.Parts {
-			for _, part := range b.Sys.WithEnclosing(member) {
+			for _, part := range ck.Sys.WithEnclosing(member) {
 				holdsData[part] = true
 			}
 		}
 	}
-	for i, g := range b.Protected {
-		for _, part := range b.Sys.DataParts(&b.Sys.Protections[i]) {
+	for i, g := range ck.nodes.Protected {
+		for _, part := range ck.Sys.DataParts(&ck.Sys.Protections[i]) {
 			holdsData[part] = true
 		}
 		for _, f := range syntax.OfType[*syntax.Fails](inspect.GroupClauses(g.Sym.Decl)) {
 			if f.Loses != nil {
-				b.MarkUsed(f.Loses)
+				ck.MarkUsed(f.Loses)
 			}
 		}
 	}
-	for sym, c := range symbols.DeclaredAs[*syntax.Component](b.Scope) {
+	for sym, c := range symbols.DeclaredAs[*syntax.Component](ck.Scope) {
 		for _, f := range syntax.OfType[*syntax.Fails](c.Clauses) {
 			if f.Loses == nil {
 				continue
 			}
-			b.MarkUsed(f.Loses)
-			b.UsedIf(anyIn(holdsData, nodes.StartedParts(sym)), f.Loses, diag.Reason{
+			ck.MarkUsed(f.Loses)
+			ck.UsedIf(anyIn(holdsData, nodes.StartedParts(sym)), f.Loses, diag.Reason{
 				Cause: fmt.Sprintf("no `store` keeps its data in `%s`", sym.Name.Text),
-				Help: "To calculate durability, declare a store, such as " + b.storeExamples(sym) + ". " +
+				Help: "To calculate durability, declare a store, such as " + ck.storeExamples(sym) + ". " +
 					"The time to copy the data back belongs in `repair`.",
 			})
 		}
@@ -133,7 +133,7 @@ func (b *Checker) checkDataLossEffects() {
 
 // storeExamples returns a `store` statement for the component or domain sym, in backticks. If the model needs several
 // of its replicas, they may be the fragments of an erasure code, so that statement comes first.
-func (b *Checker) storeExamples(sym *symbols.Symbol) string {
+func (ck *Checker) storeExamples(sym *symbols.Symbol) string {
 	name := sym.Name.Text
 	members := name + " x 3"
 	if sym.Kind == symbols.DomainKind {
@@ -142,7 +142,7 @@ func (b *Checker) storeExamples(sym *symbols.Symbol) string {
 		members = name
 	}
 	copies := fmt.Sprintf("`store data { %s read 1 write 1 }`", members)
-	for _, r := range b.Replications {
+	for _, r := range ck.Replications {
 		if m := r.Members; m.K != nil && syntax.Written(m.K) != "1" && inspect.LastName(m.Part) == name {
 			return fmt.Sprintf("`store data { fragments %s }` for erasure coding, or %s for full copies", syntax.Written(m), copies)
 		}
@@ -151,25 +151,25 @@ func (b *Checker) storeExamples(sym *symbols.Symbol) string {
 }
 
 // checkRunningEffects examines each `while running`, which acts only on a component that can be idle.
-func (b *Checker) checkRunningEffects() {
+func (ck *Checker) checkRunningEffects() {
 	canBeIdle := map[int]bool{} // by part
-	for node := range b.Sys.Nodes {
-		if !b.Sys.Timed(node) { // it is neither a standby nor a quorum with a leader
+	for node := range ck.Sys.Nodes {
+		if !ck.Sys.Timed(node) { // it is neither a standby nor a quorum with a leader
 			continue
 		}
-		for _, child := range b.Sys.Nodes[node].Children {
-			if leaf := &b.Sys.Nodes[child]; leaf.Kind == model.Leaf {
+		for _, child := range ck.Sys.Nodes[node].Children {
+			if leaf := &ck.Sys.Nodes[child]; leaf.Kind == model.Leaf {
 				canBeIdle[leaf.Part] = true
 			}
 		}
 	}
-	for sym, c := range symbols.DeclaredAs[*syntax.Component](b.Scope) {
+	for sym, c := range symbols.DeclaredAs[*syntax.Component](ck.Scope) {
 		for _, f := range syntax.OfType[*syntax.Fails](c.Clauses) {
 			if f.Running == nil {
 				continue
 			}
-			b.MarkUsed(f.Running)
-			b.UsedIf(anyIn(canBeIdle, nodes.StartedParts(sym)), f.Running, diag.Reason{
+			ck.MarkUsed(f.Running)
+			ck.UsedIf(anyIn(canBeIdle, nodes.StartedParts(sym)), f.Running, diag.Reason{
 				Cause: fmt.Sprintf("`%s` is always running, because it is not a member of a `standby`", sym.Name.Text),
 				Help:  fmt.Sprintf("If it is a spare, declare `standby NAME { PRIMARY, %s }`.", sym.Name.Text),
 			})
@@ -178,21 +178,21 @@ func (b *Checker) checkRunningEffects() {
 }
 
 // checkPoolEffects examines the retries and timeouts of each `pool` and each `runs` clause.
-func (b *Checker) checkPoolEffects() {
+func (ck *Checker) checkPoolEffects() {
 	poolsAt := map[model.Pos][]int{}
-	for node := range b.Sys.Nodes {
-		if n := &b.Sys.Nodes[node]; n.Kind == model.Pool && (n.Retry+n.Reconnects > 0 || n.Health != nil) {
+	for node := range ck.Sys.Nodes {
+		if n := &ck.Sys.Nodes[node]; n.Kind == model.Pool && (n.Retry+n.Reconnects > 0 || n.Health != nil) {
 			poolsAt[n.Pos] = append(poolsAt[n.Pos], node)
 		}
 	}
 	check := func(at syntax.Span, retry syntax.Count, options syntax.Balancing) {
-		for _, pool := range poolsAt[b.Pos(at)] {
-			b.checkRetryEffect(pool, retry, options.RetryOn)
-			b.checkTimeoutEffects(pool, options)
+		for _, pool := range poolsAt[ck.Pos(at)] {
+			ck.checkRetryEffect(pool, retry, options.RetryOn)
+			ck.checkTimeoutEffects(pool, options)
 		}
-		delete(poolsAt, b.Pos(at)) // the pools of all copies are done
+		delete(poolsAt, ck.Pos(at)) // the pools of all copies are done
 	}
-	for _, sym := range b.Symbols {
+	for _, sym := range ck.Symbols {
 		if p, ok := sym.Decl.(*syntax.Pool); ok {
 			check(p.Name.Span, p.Retry, p.Balancing())
 		}
@@ -204,29 +204,29 @@ func (b *Checker) checkPoolEffects() {
 
 // checkRetryEffect examines the `retry` of a pool, which may be nil. It acts only if a request can reach a member that
 // fails it.
-func (b *Checker) checkRetryEffect(pool int, retry syntax.Count, on *syntax.RetryOn) {
+func (ck *Checker) checkRetryEffect(pool int, retry syntax.Count, on *syntax.RetryOn) {
 	if retry == nil {
 		return
 	}
-	n := &b.Sys.Nodes[pool]
+	n := &ck.Sys.Nodes[pool]
 	failsRequests := func(part int) bool {
-		p := &b.Sys.Parts[part]
-		sym := b.byName[p.Template]
+		p := &ck.Sys.Parts[part]
+		sym := ck.symbolNamed(p.Template)
 		return p.CanHang() || (sym != nil && syntax.Has[*syntax.Errors](sym.Clauses()))
 	}
 	if on != nil && n.Reconnects > 0 {
 		refuses := func(part int) bool {
-			return slices.ContainsFunc(b.Sys.Parts[part].Modes, func(m model.Mode) bool { return m.Refuses })
+			return slices.ContainsFunc(ck.Sys.Parts[part].Modes, func(m model.Mode) bool { return m.Refuses })
 		}
-		b.UsedIf(b.Graph.DroppingPools[pool] || slices.ContainsFunc(b.Sys.Around(pool), refuses), retry, diag.Reason{
+		ck.UsedIf(ck.Graph.DroppingPools[pool] || slices.ContainsFunc(ck.Sys.Around(pool), refuses), retry, diag.Reason{
 			Cause: "no request reaches a member that has crashed, and `on connect-failure` retries nothing else",
 			Help:  "If the load balancer needs time to notice a crash, add `health check every 10s fall 3`.",
 		})
 		return
 	}
-	hasEffect := n.Retry == 0 || n.Health.Removes() || b.Graph.DroppingPools[pool] || b.Graph.WaitsForLatency(pool) ||
-		slices.ContainsFunc(b.Sys.Around(pool), failsRequests)
-	b.UsedIf(hasEffect, retry, diag.Reason{
+	hasEffect := n.Retry == 0 || n.Health.Removes() || ck.Graph.DroppingPools[pool] || ck.Graph.WaitsForLatency(pool) ||
+		slices.ContainsFunc(ck.Sys.Around(pool), failsRequests)
+	ck.UsedIf(hasEffect, retry, diag.Reason{
 		Cause: "a member that does not answer is removed at once, so no request reaches one",
 		Help:  "If the load balancer needs time to notice a failure, add `health check every 10s fall 3`.",
 	})
@@ -234,16 +234,16 @@ func (b *Checker) checkRetryEffect(pool int, retry syntax.Count, on *syntax.Retr
 
 // checkTimeoutEffects examines the `timeout` and `deadline` of a pool, which act only if a member can keep a request
 // waiting. A health check counts as one setting, so its own timeout is not examined.
-func (b *Checker) checkTimeoutEffects(pool int, options syntax.Balancing) {
+func (ck *Checker) checkTimeoutEffects(pool int, options syntax.Balancing) {
 	if options.Timeout == nil && options.Deadline == nil {
 		return
 	}
 	var hangs, isSilent, hasLatency bool
-	for _, part := range b.Sys.Around(pool) {
-		p := &b.Sys.Parts[part]
+	for _, part := range ck.Sys.Around(pool) {
+		p := &ck.Sys.Parts[part]
 		hangs = hangs || lower.HasHangs(p)
 		isSilent = isSilent || p.CanHang()
-		hasLatency = hasLatency || b.Sys.Answers[p.Template] != nil
+		hasLatency = hasLatency || ck.Sys.Answers[p.Template] != nil
 	}
 	// A silent failure outlasts every timeout. The timeout still delays an ejection, or uses up the deadline.
 	delaysEjection := isSilent && options.Eject != nil
@@ -253,56 +253,56 @@ func (b *Checker) checkTimeoutEffects(pool int, options syntax.Balancing) {
 		Help:  "If a member can hang, add that to its component, such as `hangs every 30d for 5m`.",
 	}
 	if options.Timeout != nil {
-		b.UsedIf(hangs || hasLatency || delaysEjection || limitsRetries, options.Timeout, why)
+		ck.UsedIf(hangs || hasLatency || delaysEjection || limitsRetries, options.Timeout, why)
 	}
 	if options.Deadline != nil {
-		b.UsedIf(hangs || hasLatency || limitsRetries, options.Deadline, why)
+		ck.UsedIf(hangs || hasLatency || limitsRetries, options.Deadline, why)
 	}
 }
 
 // checkStandbyEffects examines the options of each standby.
-func (b *Checker) checkStandbyEffects() {
-	for sym, s := range symbols.DeclaredAs[*syntax.Standby](b.Scope) {
+func (ck *Checker) checkStandbyEffects() {
+	for sym, s := range symbols.DeclaredAs[*syntax.Standby](ck.Scope) {
 		if s.Fenced != nil {
-			b.MarkUsed(s.Fenced)
-			b.UsedIf(nodes.HasDetector(&b.Sys.Nodes[sym.Node]), s.Fenced, diag.Reason{
+			ck.MarkUsed(s.Fenced)
+			ck.UsedIf(nodes.HasDetector(&ck.Sys.Nodes[sym.Node]), s.Fenced, diag.Reason{
 				Cause: "only a `detector` can replace a member that is still running, and this standby has none",
 				Help:  "To model false positives, declare a `detector` and write its name after `detect`.",
 			})
 		}
 		if s.Else != nil {
-			b.checkManualFailoverEffect(s)
+			ck.checkManualFailoverEffect(s)
 		}
 	}
 }
 
 // checkManualFailoverEffect examines the `else` of a standby, which acts only after `succeeds`.
-func (b *Checker) checkManualFailoverEffect(s *syntax.Standby) {
+func (ck *Checker) checkManualFailoverEffect(s *syntax.Standby) {
 	time := syntax.Written(s.Else)
 	for _, c := range s.Clauses {
 		if c.Share != nil { // the probability in `fails 2%`
-			b.UsedIf(false, s.Else, diag.Reason{
+			ck.UsedIf(false, s.Else, diag.Reason{
 				Cause: "it belongs to `succeeds`, not to `fails`",
 				Help:  fmt.Sprintf("Write `fails %s repair %s`.", syntax.Written(c.Share), time),
-				Alias: diag.IgnoreAlias{Code: "W170", At: b.Pos(s.Else.Extent())},
+				Alias: diag.IgnoreAlias{Code: "W170", At: ck.Pos(s.Else.Extent())},
 			})
 			return
 		}
 	}
-	b.UsedIf(s.Succeeds != nil, s.Else, diag.Reason{
+	ck.UsedIf(s.Succeeds != nil, s.Else, diag.Reason{
 		Cause: "the automatic failover always succeeds",
 		Help:  fmt.Sprintf("Say how often it succeeds, such as `succeeds 98%% else %s`.", time),
 	})
 }
 
 // checkLatencyEffects examines each `answers in`, which acts only if a caller has a timeout or a requirement needs it.
-func (b *Checker) checkLatencyEffects() {
+func (ck *Checker) checkLatencyEffects() {
 	hasTimeout := map[string]bool{} // by the name of the declaration, which for a component is Part.Template
 	var add func(node int)
 	add = func(node int) {
-		switch n := &b.Sys.Nodes[node]; {
+		switch n := &ck.Sys.Nodes[node]; {
 		case n.Kind == model.Leaf:
-			hasTimeout[b.Sys.Parts[n.Part].Template] = true
+			hasTimeout[ck.Sys.Parts[n.Part].Template] = true
 		case n.Kind == model.Pool || n.Kind == model.Standby: // it has the latency of its members
 			if n.Kind == model.Pool || lower.ActiveCount(n) == 1 {
 				for _, member := range n.Children {
@@ -311,32 +311,32 @@ func (b *Checker) checkLatencyEffects() {
 			}
 		case !hasTimeout[n.Name]:
 			hasTimeout[n.Name] = true
-			for _, replica := range b.Latency.Inherited[node] {
+			for _, replica := range ck.nodes.Latency.Inherited[node] {
 				add(replica)
 			}
 		}
 	}
-	for _, c := range b.Graph.TimedCalls {
+	for _, c := range ck.Graph.TimedCalls {
 		add(c.Callee)
 	}
-	for node := range b.Sys.Nodes {
-		if b.Graph.WaitsForLatency(node) {
+	for node := range ck.Sys.Nodes {
+		if ck.Graph.WaitsForLatency(node) {
 			add(node)
 		}
 	}
-	for _, sym := range b.Symbols {
+	for _, sym := range ck.Symbols {
 		for _, c := range syntax.OfType[*syntax.AnswersIn](sym.Clauses()) {
 			reason := diag.Reason{
 				Cause: fmt.Sprintf("no caller of `%s` has a timeout, and no `answers within` needs its latency", sym.Name.Text),
 				Help:  fmt.Sprintf("Call it with a timeout, such as `calls %s timeout 500ms retry 1`.", sym.Name.Text),
-				Alias: diag.IgnoreAlias{Code: "W139", At: b.Pos(c.Span)},
+				Alias: diag.IgnoreAlias{Code: "W139", At: ck.Pos(c.Span)},
 			}
-			if caller := b.Latency.IncludedIn[sym.FullName]; caller != nil {
+			if caller := ck.nodes.Latency.IncludedIn[sym.FullName]; caller != nil {
 				reason.Cause = fmt.Sprintf("%s, which must include `%s`", caller.Origin(), sym.Name.Text)
 				reason.Help = fmt.Sprintf("Make sure that the latency of `%s` includes `%s`, and then remove this setting.",
 					caller.Source, sym.Name.Text)
 			}
-			b.UsedIf(hasTimeout[sym.FullName] || b.Latency.UsedAnswers[sym.FullName], c, reason)
+			ck.UsedIf(hasTimeout[sym.FullName] || ck.nodes.Latency.UsedAnswers[sym.FullName], c, reason)
 		}
 	}
 }
@@ -348,10 +348,10 @@ type networkUse struct {
 }
 
 // checkNetworkEffects examines the clauses of each network, which act only on some kinds of users.
-func (b *Checker) checkNetworkEffects() {
-	uses := make([]networkUse, len(b.Sys.Networks))
-	for i := range b.Sys.Nodes {
-		n := &b.Sys.Nodes[i]
+func (ck *Checker) checkNetworkEffects() {
+	uses := make([]networkUse, len(ck.Sys.Networks))
+	for i := range ck.Sys.Nodes {
+		n := &ck.Sys.Nodes[i]
 		if n.Over != nil {
 			uses[n.Over.Network].paths = true
 		}
@@ -361,31 +361,32 @@ func (b *Checker) checkNetworkEffects() {
 			use.timedCalls = use.timedCalls || n.Call.Timeout > 0
 		}
 	}
-	for _, d := range b.Sys.Detectors {
+	for _, d := range ck.Sys.Detectors {
 		uses[d.Network].detectors = true
 	}
-	for sym, s := range symbols.DeclaredAs[*syntax.Network](b.Scope) {
-		use := uses[b.Networks[sym].Index]
+	for sym, s := range symbols.DeclaredAs[*syntax.Network](ck.Scope) {
+		network := ck.parts.Networks[sym].Index
+		use := uses[network]
 		name := sym.Name.Text
 		for _, c := range s.Clauses {
 			switch c.(type) {
 			case *syntax.Delay:
-				b.UsedIf(use.timedCalls || use.detectors || b.Latency.UsedDelays[b.Networks[sym].Index], c, diag.Reason{
+				ck.UsedIf(use.timedCalls || use.detectors || ck.nodes.Latency.UsedDelays[network], c, diag.Reason{
 					Cause: fmt.Sprintf("no call with a timeout and no detector uses `%s`", name),
 					Help:  fmt.Sprintf("Add a timeout to a call, such as `calls db timeout 500ms over %s`.", name),
 				})
 			case *syntax.Loss:
-				b.UsedIf(use.calls || use.detectors, c, diag.Reason{
+				ck.UsedIf(use.calls || use.detectors, c, diag.Reason{
 					Cause: fmt.Sprintf("no call and no detector uses `%s`", name),
 					Help:  fmt.Sprintf("Send requests over it, such as `calls db over %s`.", name),
 				})
 			case *syntax.Timing:
-				b.UsedIf(use.detectors, c, diag.Reason{
+				ck.UsedIf(use.detectors, c, diag.Reason{
 					Cause: fmt.Sprintf("no detector uses `%s`", name),
 					Help:  fmt.Sprintf("Declare a `detector` with `over %s`, or remove `timing`.", name),
 				})
 			case *syntax.Link, *syntax.Partition:
-				b.UsedIf(use.paths, c, diag.Reason{
+				ck.UsedIf(use.paths, c, diag.Reason{
 					Cause: fmt.Sprintf("nothing needs a path through `%s`, and calls and detectors do not use links", name),
 					Help:  fmt.Sprintf("Add the path to a service, such as `needs a reaches b over %s`.", name),
 				})

@@ -11,39 +11,42 @@ import (
 	"nines/model"
 )
 
+// maxGroupWork limits the steps spent on warnings about groups. A larger model gets only some of these warnings.
+const maxGroupWork = 4_000_000
+
 // warnRedundancy warns about stores and groups that have less redundancy than they appear to. It checks no further
 // groups once it has seen maxGroupWork members.
-func (b *Checker) warnRedundancy() {
+func (ck *Checker) warnRedundancy() {
 	// A node is replaceable if it lies inside one of several alternatives, such as east in `east else west`. A group
 	// in east may keep all its members in one failure domain on purpose, because west can replace it.
 	var alternatives []int
-	for i := range b.Sys.Nodes {
-		n := &b.Sys.Nodes[i]
+	for i := range ck.Sys.Nodes {
+		n := &ck.Sys.Nodes[i]
 		hasSpare := n.Kind == model.AtLeast && n.K < len(n.Children)
 		isFullFallback := n.Kind == model.Else && n.Covers.P == 1 // it covers all requests
 		if hasSpare || isFullFallback {
 			alternatives = append(alternatives, n.Children...)
 		}
 	}
-	replaceable := walk.Reachable(alternatives, func(node int) []int { return b.Sys.Nodes[node].Children })
+	replaceable := walk.Reachable(alternatives, func(node int) []int { return ck.Sys.Nodes[node].Children })
 
 	// warnStore covers the read and write nodes of a store, so the loop over groups skips them.
 	isStoreOperation := map[int]bool{}
-	for i := range b.Sys.Stores {
-		store := &b.Sys.Stores[i]
-		b.warnStore(store, replaceable[store.Node])
-		for _, operation := range b.Sys.Nodes[store.Node].Children[:2] { // the read and write nodes
+	for i := range ck.Sys.Stores {
+		store := &ck.Sys.Stores[i]
+		ck.warnStore(store, replaceable[store.Node])
+		for _, operation := range ck.Sys.Nodes[store.Node].Children[:2] { // the read and write nodes
 			isStoreOperation[operation] = true
 		}
 	}
 	work := 0
-	for i := range b.Sys.Nodes {
+	for i := range ck.Sys.Nodes {
 		if isStoreOperation[i] {
 			continue
 		}
-		work += len(b.Sys.Nodes[i].Children)
+		work += len(ck.Sys.Nodes[i].Children)
 		if work < maxGroupWork {
-			b.warnGroup(&b.Sys.Nodes[i], replaceable[i], b.homeOf(i))
+			ck.warnGroup(&ck.Sys.Nodes[i], replaceable[i], ck.homeOf(i))
 		}
 	}
 }
@@ -51,31 +54,31 @@ func (b *Checker) warnRedundancy() {
 // warnStore warns if a store has only one copy, or if its reads or writes need every copy. Otherwise it calls
 // warnCommonFailures for the operation that needs more copies. It also warns if none of the store's failures loses
 // data. The argument replaceable says whether the model has an alternative to the whole store.
-func (b *Checker) warnStore(s *model.Store, replaceable bool) {
+func (ck *Checker) warnStore(s *model.Store, replaceable bool) {
 	// Check the operation that needs more copies.
-	store := &b.Sys.Nodes[s.Node]
+	store := &ck.Sys.Nodes[s.Node]
 	word := "read"
-	n := &b.Sys.Nodes[store.Children[0]]
-	if write := &b.Sys.Nodes[store.Children[1]]; write.K > n.K {
+	n := &ck.Sys.Nodes[store.Children[0]]
+	if write := &ck.Sys.Nodes[store.Children[1]]; write.K > n.K {
 		word = "write"
 		n = write
 	}
 	switch size := len(n.Children); {
-	case n.K == size && b.Sys.ProtectionOf(store.Name) != nil: // it relies on its backup
+	case n.K == size && ck.Sys.ProtectionOf(store.Name) != nil: // it relies on its backup
 	case size == 1:
-		b.ReportAt("W119", n.Pos, "No redundancy: store `%s` keeps only one copy of the data.", store.Name).
+		ck.ReportAt("W119", n.Pos, "No redundancy: store `%s` keeps only one copy of the data.", store.Name).
 			Help("Add copies, such as `disk x 3`.")
 	case n.K == size:
-		b.ReportAt("W119", n.Pos,
+		ck.ReportAt("W119", n.Pos,
 			"No redundancy: every %s of `%s` needs %s copies, so losing one is an outage.",
 			word, store.Name, diag.AllOf(size)).
 			Help("Require fewer copies, such as `%s %d`. If this is intended, add `# nines: ignore W119 REASON`.",
 				word, size-1)
 	default:
-		b.warnCommonFailures(n, n.K, replaceable, b.homeOf(s.Node))
+		ck.warnCommonFailures(n, n.K, replaceable, ck.homeOf(s.Node))
 	}
-	if !b.Sys.Loses(s) {
-		b.ReportAt("W134", n.Pos,
+	if !ck.Sys.Loses(s) {
+		ck.ReportAt("W134", n.Pos,
 			"The durability of `%s` cannot be calculated: none of its failures loses data.", store.Name).
 			Help("Add `loses data` to the failures that destroy a copy, " +
 				"such as `fails every 3y repair 1d loses data`.")
@@ -105,10 +108,10 @@ func requiredCount(n *model.Node) (k int, grouped bool) {
 //   - a majority quorum has an even number of members
 //
 // For a group that can lose a member, it also calls warnCommonFailures, which explains the other arguments.
-func (b *Checker) warnGroup(n *model.Node, replaceable bool, home int) {
-	if n.Kind == model.Else && b.neverFails(n.Children[0]) {
-		b.ReportAt("W107", n.Pos,
-			"The fallback is never used: the primary, `%s`, never fails.", b.Sys.NameOf(n.Children[0])).
+func (ck *Checker) warnGroup(n *model.Node, replaceable bool, home int) {
+	if n.Kind == model.Else && ck.neverFails(n.Children[0]) {
+		ck.ReportAt("W107", n.Pos,
+			"The fallback is never used: the primary, `%s`, never fails.", ck.Sys.NameOf(n.Children[0])).
 			Help("Give the primary a failure, such as `fails every 90d repair 1h`, or remove the fallback.")
 		return
 	}
@@ -121,7 +124,7 @@ func (b *Checker) warnGroup(n *model.Node, replaceable bool, home int) {
 		return
 	}
 	if n.Kind == model.Pool && size == 1 {
-		sym := b.byName[n.Name]
+		sym := ck.symbolNamed(n.Name)
 		isImplicit := n.Name == ""                             // generated, as for the only instance of a service
 		isCache := sym != nil && sym.Kind == symbols.CacheKind // requests can bypass a cache
 		if isImplicit || isCache {
@@ -130,30 +133,30 @@ func (b *Checker) warnGroup(n *model.Node, replaceable bool, home int) {
 	}
 	switch {
 	case size == 1:
-		d := b.ReportAt("W119", n.Pos,
+		d := ck.ReportAt("W119", n.Pos,
 			"No redundancy: this group has only one member. This warning is shown only for the first such group.")
 		d.Help("Add a replica. If this is intended, add `# nines: ignore W119 REASON`.")
 		d.FirstOnly = true // drop later warnings of this kind
 	case k == size && n.Kind != model.Vote && n.Kind != model.BFT:
-		b.ReportAt("W119", n.Pos,
-			"No redundancy: %s %s are required, so losing one is an outage.", diag.AllOf(size), b.memberNoun(n)).
+		ck.ReportAt("W119", n.Pos,
+			"No redundancy: %s %s are required, so losing one is an outage.", diag.AllOf(size), ck.memberNoun(n)).
 			Help("Add a replica or require fewer. If this is intended, add `# nines: ignore W119 REASON`.")
 	case k < size:
 		if n.Kind == model.Quorum && size%2 == 0 && k == parts.Majority(size) {
-			b.warnEvenQuorum(n)
+			ck.warnEvenQuorum(n)
 		}
-		b.warnCommonFailures(n, k, replaceable, home)
+		ck.warnCommonFailures(n, k, replaceable, home)
 	}
 }
 
 // warnEvenQuorum warns that n, a majority quorum with an even number of members, is no safer than with one member less.
-func (b *Checker) warnEvenQuorum(n *model.Node) {
+func (ck *Checker) warnEvenQuorum(n *model.Node) {
 	size := len(n.Children)
 	failures := "one failure"
 	if tolerated := size - n.K; tolerated > 1 {
 		failures = fmt.Sprintf("%d failures", tolerated)
 	}
-	b.ReportAt("W130", n.Pos,
+	ck.ReportAt("W130", n.Pos,
 		"A quorum of %d members tolerates %s, which is no more than a quorum of %d does.", size, failures, size-1).
 		Help("Use an odd number of members: %d or %d.", size-1, size+1)
 }
@@ -166,25 +169,25 @@ func (b *Checker) warnEvenQuorum(n *model.Node) {
 //   - a domain around the whole group, if the model has an alternative to the group (replaceable)
 //   - home, the domain in which the group is declared
 //   - the domain after `in` in the declaration of the members' component
-func (b *Checker) warnCommonFailures(n *model.Node, k int, replaceable bool, home int) {
+func (ck *Checker) warnCommonFailures(n *model.Node, k int, replaceable bool, home int) {
 	for _, child := range n.Children {
 		// Over a network, even a member that never fails can be cut off.
-		if b.neverFails(child) && n.Over == nil {
-			b.ReportAt("W107", n.Pos,
+		if ck.neverFails(child) && n.Over == nil {
+			ck.ReportAt("W107", n.Pos,
 				"`%s` never fails, so this group looks more reliable than it probably is.",
-				b.Sys.Parts[b.Sys.Nodes[child].Part].Name).
+				ck.Sys.Parts[ck.Sys.Nodes[child].Part].Name).
 				Help("Give it a failure, such as `fails every 90d repair 1h`, or remove the redundancy.")
 			return
 		}
 	}
-	if b.Graph.HasCompositeChild(n) {
+	if ck.Graph.HasCompositeChild(n) {
 		return
 	}
-	spread := b.spreadOf(n)
+	spread := ck.spreadOf(n)
 	size := len(n.Children)
-	templateDomain := b.declaredDomain(n.Children[0])
+	templateDomain := ck.declaredDomain(n.Children[0])
 	for _, domain := range spread.domains {
-		d := &b.Sys.Parts[domain]
+		d := &ck.Sys.Parts[domain]
 		count := spread.inside[domain]
 		neverFails := d.Static == nil && len(d.Modes) == 0 // it has neither an availability nor failure modes
 		intended := (replaceable && count == size) || domain == home || domain == templateDomain
@@ -194,18 +197,18 @@ func (b *Checker) warnCommonFailures(n *model.Node, k int, replaceable bool, hom
 		survivors := size - count
 		switch {
 		case spread.direct[domain] == size:
-			w := b.ReportAt("W103", n.Pos,
+			w := ck.ReportAt("W103", n.Pos,
 				"One failure of `%s` takes down the whole group: %s %s are in that domain.",
-				d.Name, diag.AllOf(size), b.memberNoun(n))
+				d.Name, diag.AllOf(size), ck.memberNoun(n))
 			w.Help("Spread them over several failure domains, such as availability zones.")
-			if sym := b.byName[d.Template]; sym != nil && sym.Parts.Count > 1 { // d is one of an array of domains
+			if sym := ck.symbolNamed(d.Template); sym != nil && sym.Parts.Count > 1 { // d is one of an array of domains
 				w.Help("Spread them over several failure domains with `in %s`.", sym.Name.Text)
 			}
 			return
 		case 0 < survivors && survivors < k:
-			w := b.ReportAt("W123", n.Pos,
+			w := ck.ReportAt("W123", n.Pos,
 				"This group does not survive the loss of `%s`: that leaves %d of its %d %s, and it needs %d.",
-				d.Name, survivors, size, b.memberNoun(n), k).
+				d.Name, survivors, size, ck.memberNoun(n), k).
 				Help("Add replicas or failure domains until at least %d remain after the loss of any one domain.", k)
 			if spread.direct[domain] == 0 { // the members are in domains nested inside this one
 				w.Help("Spread the inner domains evenly over `%s`, "+
@@ -224,12 +227,12 @@ type memberSpread struct {
 }
 
 // spreadOf counts the members of the group n in each failure domain. All members must be leaves.
-func (b *Checker) spreadOf(n *model.Node) memberSpread {
+func (ck *Checker) spreadOf(n *model.Node) memberSpread {
 	spread := memberSpread{inside: map[int]int{}, direct: map[int]int{}}
 	for _, leaf := range n.Children {
-		domain := b.Sys.Parts[b.Sys.Nodes[leaf].Part].Place
+		domain := ck.Sys.Parts[ck.Sys.Nodes[leaf].Part].Place
 		spread.direct[domain]++
-		for ; domain != model.None; domain = b.Sys.Parts[domain].Place {
+		for ; domain != model.None; domain = ck.Sys.Parts[domain].Place {
 			if spread.inside[domain] == 0 {
 				spread.domains = append(spread.domains, domain)
 			}
@@ -241,9 +244,9 @@ func (b *Checker) spreadOf(n *model.Node) memberSpread {
 
 // declaredDomain returns the domain after `in` in the declaration of a leaf's component, or model.None if the
 // declaration names no place. For an array of domains, it returns the first.
-func (b *Checker) declaredDomain(leaf int) int {
-	part := &b.Sys.Parts[b.Sys.Nodes[leaf].Part]
-	if sym := b.byName[part.Template]; sym != nil && sym.Place != nil {
+func (ck *Checker) declaredDomain(leaf int) int {
+	part := &ck.Sys.Parts[ck.Sys.Nodes[leaf].Part]
+	if sym := ck.symbolNamed(part.Template); sym != nil && sym.Place != nil {
 		return sym.Place.At(0)
 	}
 	return model.None
@@ -251,12 +254,39 @@ func (b *Checker) declaredDomain(leaf int) int {
 
 // memberNoun returns the word for the members of the group n in a message. That is "replicas" if their names differ
 // only in an index, as in "web[1]" and "web[2]", and otherwise "members".
-func (b *Checker) memberNoun(n *model.Node) string {
-	first := model.Unindexed(b.Sys.NameOf(n.Children[0])) // "web" for "web[1]"
+func (ck *Checker) memberNoun(n *model.Node) string {
+	first := model.Unindexed(ck.Sys.NameOf(n.Children[0])) // "web" for "web[1]"
 	for _, child := range n.Children[1:] {
-		if model.Unindexed(b.Sys.NameOf(child)) != first {
+		if model.Unindexed(ck.Sys.NameOf(child)) != first {
 			return "members"
 		}
 	}
 	return "replicas"
+}
+
+// homeOf returns the failure domain in which a node is declared, as an index into System.Parts, or model.None.
+func (ck *Checker) homeOf(node int) int {
+	node = ck.Graph.DeclaredNode(node)
+	if node < len(ck.NodeNamespaces) {
+		return ck.NodeNamespaces[node].HomeDomain()
+	}
+	return model.None // a node added for loads, which has no namespace
+}
+
+// neverFails reports whether node is a single component that has neither failures nor errors. The failure domains
+// around it must have none either.
+func (ck *Checker) neverFails(node int) bool {
+	n := &ck.Sys.Nodes[node]
+	if n.Kind != model.Leaf {
+		return false
+	}
+	for _, part := range ck.Sys.WithEnclosing(n.Part) {
+		p := &ck.Sys.Parts[part]
+		hasErrors := ck.Graph.ErrorRates[p.Template].P > 0
+		hasPlainDowntime := lower.LacksRepairTime(p) // no failure modes, but an availability below 100%
+		if len(p.DeclaredModes()) > 0 || hasErrors || hasPlainDowntime {
+			return false
+		}
+	}
+	return true
 }

@@ -20,27 +20,27 @@ func timeOption(n *model.Node) (keyword string, seconds float64) {
 // CheckTolerated reports an error if `tolerates`, `recovers in` or a weekly demand appears where the engines do not
 // support it. Otherwise it adds a note for each `tolerates` or `recovers in` that applies to a component without a
 // repair time, since the option has no effect on that component.
-func (b *Checker) CheckTolerated() {
-	if node := b.misplacedNode(); node != model.None {
-		b.reportUnsupportedPlace(&b.Sys.Nodes[node])
+func (ck *Checker) CheckTolerated() {
+	if node := ck.misplacedNode(); node != model.None {
+		ck.reportUnsupportedPlace(&ck.Sys.Nodes[node])
 		return
 	}
-	for i := range b.Sys.Nodes {
-		n := &b.Sys.Nodes[i]
+	for i := range ck.Sys.Nodes {
+		n := &ck.Sys.Nodes[i]
 		if n.Kind != model.Tolerant { // it has neither `tolerates` nor `recovers in`
 			continue
 		}
-		inside := b.Sys.Inside(i) // the parts that the node depends on
+		inside := ck.Sys.Inside(i) // the parts that the node depends on
 		for _, part := range inside {
 			// A standby member needs no repair time. Its availability is then the probability that it starts.
-			inFailoverGroup := b.FailoverGroups[part] != nil
-			if p := &b.Sys.Parts[part]; lower.LacksRepairTime(p) && !inFailoverGroup {
+			inFailoverGroup := ck.nodes.FailoverGroups[part] != nil
+			if p := &ck.Sys.Parts[part]; lower.LacksRepairTime(p) && !inFailoverGroup {
 				format := "`%s %s` has no effect on outages of `%s`, which has no repair time."
 				if len(inside) == 1 {
 					format = "`%s %s` has no effect: `%s` has no repair time."
 				}
 				keyword, seconds := timeOption(n)
-				b.ReportAt("N313", n.Pos, format, keyword, diag.SecondsText(seconds), p.Name).
+				ck.ReportAt("N313", n.Pos, format, keyword, diag.SecondsText(seconds), p.Name).
 					Help("Give it a typical outage length, such as `repair 1h`.")
 				break
 			}
@@ -49,28 +49,28 @@ func (b *Checker) CheckTolerated() {
 }
 
 // misplacedNode returns the result of [model.System.Misplaced] that the system will have once it has its timers.
-func (b *Checker) misplacedNode() int {
-	if b.Sys.Timeless() {
+func (ck *Checker) misplacedNode() int {
+	if ck.Sys.Timeless() {
 		return model.None
 	}
-	withTimers := *b.Sys
-	withTimers.Nodes = slices.Clone(b.Sys.Nodes)
-	withTimers.Parts = slices.Clip(b.Sys.Parts)
+	withTimers := *ck.Sys
+	withTimers.Nodes = slices.Clone(ck.Sys.Nodes)
+	withTimers.Parts = slices.Clip(ck.Sys.Parts)
 	withTimers.AddToleranceTimers()
 	return withTimers.Misplaced()
 }
 
 // reportUnsupportedPlace reports that n, a node with `tolerates`, `recovers in` or a weekly demand, is in a place where
 // the engines do not support it.
-func (b *Checker) reportUnsupportedPlace(n *model.Node) {
+func (ck *Checker) reportUnsupportedPlace(n *model.Node) {
 	if n.Kind != model.Tolerant { // a node with weekly demand
-		b.ReportAt("E093", n.Pos,
+		ck.ReportAt("E093", n.Pos,
 			"A `demand` that varies by the hour is not supported here: "+
 				"a standby uses this capacity to decide when to fail over.").
 			Help("Give the service one `demand` for all hours.")
 		return
 	}
 	keyword, _ := timeOption(n)
-	b.ReportAt("E093", n.Pos, "`%s` is not supported in a dependency cycle.", keyword).
+	ck.ReportAt("E093", n.Pos, "`%s` is not supported in a dependency cycle.", keyword).
 		Help("Move it to a service outside the cycle, such as `needs site %s 5m`.", keyword)
 }

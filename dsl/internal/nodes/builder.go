@@ -1,21 +1,25 @@
-// Package nodes combines parts into groups, services and systems.
+// Package nodes combines parts into the dependency graph of groups, services and systems, as the model wrote it. Start
+// reading at [Builder.BuildNodes]. The other passes complete these nodes once package lower has transformed them.
 package nodes
 
 import (
 	"nines/dsl/internal/latency"
 	"nines/dsl/internal/lower"
 	"nines/dsl/internal/parts"
+	"nines/dsl/internal/resolve"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
 	"nines/model"
 )
 
-// A Builder holds the state of this stage for one load.
+// A Builder holds what later passes must know about the nodes, but the model.System has no place for: their demand and
+// latency, and the clauses that can be applied or checked only when the graph is complete.
 type Builder struct {
-	*parts.Builder
+	*resolve.Resolver
+	parts *parts.Builder
 
 	FailoverGroups map[int]*symbols.Symbol // by part: its standby, or its quorum with a leader
-	Protected      []protectedGroup        // in the order of sys.Protections
+	Protected      []ProtectedGroup        // in the order of Sys.Protections
 	ServiceHours   map[int]*model.Hours    // by service node: the hours in which downtime counts
 
 	// alternativeIn holds, for an entry such as `a x 2` in `2 of (a x 2, b, c)`, the list around it.
@@ -33,10 +37,11 @@ type Builder struct {
 	Latency          *latency.Analysis
 }
 
-// New returns a Builder that builds on the stage below it.
+// New returns a Builder that combines the parts of p, and records demands and priorities in traffic.
 func New(p *parts.Builder, traffic *lower.Traffic) *Builder {
 	return &Builder{
-		Builder:        p,
+		Resolver:       p.Resolver,
+		parts:          p,
 		Traffic:        traffic,
 		Latency:        latency.New(p.Sys, p.Graph),
 		FailoverGroups: map[int]*symbols.Symbol{},

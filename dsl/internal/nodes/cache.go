@@ -18,7 +18,7 @@ func (b *Builder) buildCache(sym *symbols.Symbol, m *syntax.Members) model.Node 
 	if b.namedAlone(m) == nil || inspect.HasCount(m) {
 		return b.buildGroup(sym, model.Pool, m)
 	}
-	return model.NewNode(model.Series, b.SingleNode(m.Part))
+	return model.NewNode(model.Series, b.parts.SingleNode(m.Part))
 }
 
 // noteResyncOfCaches adds a note for each failure with `resync` of the servers of a cache. A server that resyncs

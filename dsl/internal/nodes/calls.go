@@ -24,7 +24,7 @@ func (b *Builder) buildCall(sym *symbols.Symbol, c *syntax.Calls) int {
 	}
 	b.readDemand(c.Demand) // to report its errors together with the others
 	if c.Over != nil {     // `over` names the network that the call crosses
-		if _, net := b.FindNetwork(c.Over); net != nil {
+		if _, net := b.parts.FindNetwork(c.Over); net != nil {
 			n.Call.Network = net.Index
 		}
 	}

@@ -126,7 +126,7 @@ func (b *Builder) percentages() *percentCapacities {
 	for sym := range b.AllSymbols() {
 		b.Here = sym.Space
 		given := syntax.OfType[*syntax.Capacity](sym.Clauses())
-		if given == nil || !b.IsPercentage(given[0].Rate) {
+		if given == nil || !b.parts.IsPercentage(given[0].Rate) {
 			continue
 		}
 		share := b.EvalProbability(given[0].Rate, "`capacity`").P
@@ -182,7 +182,7 @@ func (b *Builder) capacityShareOf(x syntax.Expr) *parts.CapacityShare {
 		return nil
 	}
 	defer b.EnterNamespace(sym.Space)()
-	return b.ReadCapacityShare(sym.Name.Text, sym.Clauses())
+	return b.parts.ReadCapacityShare(sym.Name.Text, sym.Clauses())
 }
 
 // checkCapacityShares reports an error for each percentage capacity that no `runs` clause uses. If a capacity is used
@@ -197,8 +197,8 @@ func (b *Builder) checkCapacityShares() {
 					"If one member can serve all requests, give this group a component of its own, without `capacity`.")
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(b.CapacityShares)) {
-		for _, c := range b.CapacityShares[name] {
+	for _, name := range slices.Sorted(maps.Keys(b.parts.CapacityShares)) {
+		for _, c := range b.parts.CapacityShares[name] {
 			if !c.Used {
 				b.reportUnusedShare(name, c)
 			}

@@ -20,7 +20,7 @@ func (b *Builder) addBackupTargets() {
 		if !isComponent || !sym.Valid {
 			continue
 		}
-		backup := resolve.AtMostOne[*syntax.Backup](b.Resolver, sym, "backup")
+		backup := resolve.AtMostOne[*syntax.Backup](b.parts.Resolver, sym, "backup")
 		if backup == nil {
 			continue
 		}
@@ -28,7 +28,7 @@ func (b *Builder) addBackupTargets() {
 		if len(parts) == 0 { // its replicas have an error
 			continue
 		}
-		leaf := b.Leaf(parts[0], sym.Name)
+		leaf := b.parts.Leaf(parts[0], sym.Name)
 		pools, inGroup := b.poolsOfOne(leaf)
 		if len(parts) > 1 || inGroup || sym.Kind != symbols.ComponentKind {
 			b.reportSharedBackup(sym, backup)
@@ -78,11 +78,6 @@ func (b *Builder) reportSharedBackup(sym *symbols.Symbol, backup *syntax.Backup)
 		"`backup` needs a single component, but `%s` has replicas or belongs to a group.", name).
 		Help("Move it to a `standby` or `store` of all copies of the data, as in `standby data { %s x 2  %s }`.",
 			name, syntax.Written(backup))
-}
-
-// TargetNamed returns the index of the target with the given name, or -1.
-func (b *Builder) TargetNamed(name string) int {
-	return slices.IndexFunc(b.Sys.Targets, func(t model.Target) bool { return t.Name == name })
 }
 
 // waitForComponentRestore makes all callers of the component sym, which p protects, depend on its restore.

@@ -22,7 +22,7 @@ func (b *Builder) readDemand(q syntax.Quantity) float64 {
 func (b *Builder) readServiceDemand(service int, d *syntax.Demand) {
 	b.Traffic.Demand[service] = b.readDemand(d.Rate)
 	// d.Rate applies within these hours of the week, and d.Else outside them.
-	if hours := b.ReadHours(d.Hours); hours != nil {
+	if hours := b.EvalHours(d.Hours); hours != nil {
 		b.Traffic.Weekly[service] = &model.Traffic{
 			Hours:   hours,
 			Within:  b.Traffic.Demand[service],

@@ -15,7 +15,7 @@ import (
 	"nines/model/dist"
 )
 
-// addDeploys adds the bad deploys in d to b.sys.Deploys for the given service node, and returns their index. sym is
+// addDeploys adds the bad deploys in d to b.Sys.Deploys for the given service node, and returns their index. sym is
 // the service to name in messages. It returns model.None if d describes no bad deploys, or after an error such as a
 // negative rate or too many bad deploys at once. It warns if the bad deploys can never cause downtime.
 func (b *Builder) addDeploys(sym *symbols.Symbol, node int, d *syntax.Deploys) int {
@@ -26,7 +26,7 @@ func (b *Builder) addDeploys(sym *symbols.Symbol, node int, d *syntax.Deploys) i
 	deployRate := b.EvalAs(d.Rate, "`deploys`", units.RateDim)
 	bad := b.EvalProbability(d.Bad, "`bad`") // the share of deploys that are bad
 	hits := model.Prob{P: 1}                 // the share of requests that a bad deploy fails
-	detect, _ := b.ReadDetection(d.Detect)
+	detect, _ := b.parts.ReadDetection(d.Detect)
 	rollback := b.EvalTime(d.Rollback, "`rollback`", eval.ZeroAllowed)
 	if d.Hits != nil {
 		hits = b.EvalProbability(d.Hits, "`hits`")

@@ -7,26 +7,25 @@ import (
 
 	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/resolve"
-	"nines/dsl/internal/symbols"
 	"nines/dsl/internal/units"
 	"nines/dsl/syntax"
 	"nines/model"
 )
 
 // This file turns expressions, such as `2 of pod x 3` or `primary else fallback`, into nodes of the dependency graph.
-// A node is identified by its index in b.sys.Nodes.
+// A node is identified by its index in b.Sys.Nodes.
 
 // buildChild returns the index of the node for an expression: the existing node for a name, or else a new node. It may
 // return model.None after an error.
 func (b *Builder) buildChild(x syntax.Expr) int {
-	x = resolve.Unparen(x)
+	x = inspect.Unparen(x)
 	if ref, ok := x.(*syntax.Ref); ok {
-		return b.SingleNode(ref)
+		return b.parts.SingleNode(ref)
 	}
 	// Without `k of`, replicas can be a child only if there is just one.
 	if m, ok := x.(*syntax.Members); ok && b.isBareReplicas(m) {
 		if parts := b.ReplicasOf(m); len(parts) == 1 {
-			return b.Leaf(parts[0], m)
+			return b.parts.Leaf(parts[0], m)
 		}
 		b.FailWithoutMessage()
 		return model.None
@@ -39,7 +38,7 @@ func (b *Builder) buildChild(x syntax.Expr) int {
 func (b *Builder) buildExpression(x syntax.Expr) model.Node {
 	switch x := x.(type) {
 	case *syntax.Series:
-		n := model.NewNode(model.Series, b.buildEntries(x.Items, symbols.AnyMembers)...)
+		n := model.NewNode(model.Series, b.buildEntries(x.Items, anyMembers)...)
 		b.Latency.Sequences[b.Pos(x.Span)] = len(n.Children) == len(x.Items)
 		return n
 	case *syntax.Parallel:
@@ -56,13 +55,13 @@ func (b *Builder) buildExpression(x syntax.Expr) model.Node {
 	case *syntax.Not:
 		b.Report("W102", x.Span,
 			"`not(%s)` is up only while `%[1]s` is down, which is rarely intended outside imported fault trees.",
-			resolve.ExprName(x.X)).
+			inspect.ExprName(x.X)).
 			Help("Remove `not`, and list what must be up. For a fallback, write `PRIMARY else FALLBACK`.")
 		return model.NewNode(model.Not, b.buildChild(x.X))
 	case *syntax.Reaches: // this and Connected are conditions on the paths in the network x.Over
-		return b.BuildConnected(x.Over, []*syntax.Ref{x.From, x.To}, x)
+		return b.parts.BuildConnected(x.Over, []*syntax.Ref{x.From, x.To}, x)
 	case *syntax.Connected:
-		return b.BuildConnected(x.Over, x.Nodes, x)
+		return b.parts.BuildConnected(x.Over, x.Nodes, x)
 	}
 	panic(fmt.Sprintf("dsl: structure %T", x))
 }
@@ -72,7 +71,7 @@ func (b *Builder) buildExpression(x syntax.Expr) model.Node {
 func (b *Builder) buildKOfN(x *syntax.Members) model.Node {
 	errorsBefore := b.ErrorCount()
 	b.markAlternatives(x)
-	n := model.NewNode(model.AtLeast, b.buildMembers(x, symbols.AnyMembers)...)
+	n := model.NewNode(model.AtLeast, b.buildMembers(x, anyMembers)...)
 	size := len(n.Children)
 	switch {
 	case x.Word == "all":
@@ -138,7 +137,7 @@ func (b *Builder) buildMix(x *syntax.Mix) model.Node {
 		}
 		return n
 	}
-	// Add the shares as exact fractions. writtenAsShare makes the sum print as a percentage.
+	// Add the shares as exact fractions. WrittenAsShare makes the sum print as a percentage.
 	sum := units.Quantity{Value: new(big.Rat), WrittenAsShare: true}
 	for _, branch := range x.Branches {
 		n.Children = append(n.Children, b.buildChild(branch.X))
@@ -198,7 +197,7 @@ func (b *Builder) buildFallback(x *syntax.Else) int {
 // buildEqualMix returns a mix that sends an equal share of the requests to each member of x, which is an array or
 // replicas. It reports an error for any other name.
 func (b *Builder) buildEqualMix(x syntax.Expr) model.Node {
-	n := model.NewNode(model.Mix, b.buildEntries([]syntax.Expr{x}, symbols.AnyMembers)...)
+	n := model.NewNode(model.Mix, b.buildEntries([]syntax.Expr{x}, anyMembers)...)
 	if ref, isName := x.(*syntax.Ref); isName && len(n.Children) == 1 && !b.Resolve(ref).IsMultiple {
 		b.Report("E024", ref.Span,
 			"`%s` has no share of the requests. Only the members of an array are split equally by default.",

@@ -8,8 +8,8 @@ import (
 
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/eval"
+	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/lower"
-	"nines/dsl/internal/resolve"
 	"nines/dsl/internal/units"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -31,11 +31,11 @@ type failoverOptions struct {
 func (b *Builder) buildFailoverNeed(group int, need *syntax.Need) int {
 	firstAdded := len(b.Sys.Nodes)
 	node := b.buildFailover(group, need.X, failoverOptions{detect: need.Detect, switchTime: need.Switch, hits: need.Hits})
-	if _, isName := resolve.Unparen(need.X).(*syntax.Ref); isName || need.Hits != nil || node == model.None {
+	if _, isName := inspect.Unparen(need.X).(*syntax.Ref); isName || need.Hits != nil || node == model.None {
 		return node
 	}
 	if b.Sys.Nodes[group].Kind == model.AtLeast {
-		members, _ := resolve.Unparen(need.X).(*syntax.Members)
+		members, _ := inspect.Unparen(need.X).(*syntax.Members)
 		g := &lower.BalancedGroup{
 			Counting:     group,
 			IsList:       members == nil || members.List != nil,

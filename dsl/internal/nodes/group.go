@@ -27,7 +27,7 @@ func (b *Builder) requiredMembers(m *syntax.Members, n int) int {
 	} else {
 		k = b.EvalWholeNumber(m.K, "The number before `of`", 1, resolve.MaxParts)
 	}
-	if k == 0 { // evalWholeNumber has reported an error
+	if k == 0 { // EvalWholeNumber has reported an error
 		return 0
 	}
 	if k <= n {
@@ -75,7 +75,7 @@ func (b *Builder) checkNoCount(m *syntax.Members, reason, help string) {
 	}
 }
 
-// buildGroup returns a node of the given kind over the members m, and adds their parts to sym.members. It sets the
+// buildGroup returns a node of the given kind over the members m, and adds their parts to sym.Members. It sets the
 // node's K, the number of members that must be up, except for a bft group or a standby. Without `k of`, a pool needs
 // one member, and a quorum or vote needs a majority.
 func (b *Builder) buildGroup(sym *symbols.Symbol, kind model.NodeKind, m *syntax.Members) model.Node {
@@ -98,7 +98,9 @@ func (b *Builder) buildGroup(sym *symbols.Symbol, kind model.NodeKind, m *syntax
 }
 
 // buildPool returns the node of a load-balanced pool, or of the instances of a service. Retry may be nil.
-func (b *Builder) buildPool(sym *symbols.Symbol, m *syntax.Members, retry syntax.Count, options syntax.Balancing) model.Node {
+func (b *Builder) buildPool(
+	sym *symbols.Symbol, m *syntax.Members, retry syntax.Count, options syntax.Balancing,
+) model.Node {
 	n := b.buildGroup(sym, model.Pool, m)
 	if retry != nil {
 		b.setRetries(&n, retry, options.RetryOn)
@@ -150,7 +152,7 @@ func (b *Builder) buildQuorum(sym *symbols.Symbol, q *syntax.Quorum) model.Node 
 	if q.Over == nil || b.ErrorCount() > errorsBefore {
 		return n
 	}
-	netSymbol, net := b.FindNetwork(q.Over)
+	netSymbol, net := b.parts.FindNetwork(q.Over)
 	if net == nil {
 		return n
 	}
@@ -161,7 +163,7 @@ func (b *Builder) buildQuorum(sym *symbols.Symbol, q *syntax.Quorum) model.Node 
 			Help("Require a majority: %d of %d.", least, len(n.Children))
 		return n
 	}
-	b.ConnectWithoutLinks(net, q.Over)
+	b.parts.ConnectWithoutLinks(net, q.Over)
 	n.Over = b.attachToNetwork(n.Children, netSymbol, q.Over)
 	if !net.NodesValid {
 		b.FailWithoutMessage() // the network's error has been reported, but the quorum is invalid too
@@ -173,7 +175,7 @@ func (b *Builder) buildQuorum(sym *symbols.Symbol, q *syntax.Quorum) model.Node 
 // their leaves. If the network is valid but none of its `nodes` contains some member, attachToNetwork reports an error
 // at name, the name after `over`, and returns nil.
 func (b *Builder) attachToNetwork(leaves []int, netSymbol *symbols.Symbol, name *syntax.Name) *model.Over {
-	net := b.Networks[netSymbol]
+	net := b.parts.Networks[netSymbol]
 	over := &model.Over{Network: net.Index}
 	for _, leaf := range leaves {
 		part := b.Sys.Nodes[leaf].Part
@@ -274,7 +276,7 @@ func groupMembers(decl syntax.Statement) *syntax.Members {
 }
 
 // addGroupFailures creates a part for the `fails` clauses of a group, which take down the whole group. It adds that
-// part to sym.outerNode, the service node that wraps the group. It does nothing if there are no such clauses.
+// part to sym.OuterNode, the service node that wraps the group. It does nothing if there are no such clauses.
 func (b *Builder) addGroupFailures(sym *symbols.Symbol) {
 	var clauses []syntax.Clause
 	for _, c := range syntax.OfType[*syntax.Fails](inspect.GroupClauses(sym.Decl)) {
@@ -284,7 +286,7 @@ func (b *Builder) addGroupFailures(sym *symbols.Symbol) {
 		return
 	}
 	self := parts.Subject{Kind: sym.Kind, Name: sym.Name.Text, At: sym.Name.Span, Extent: sym.Decl.Extent()}
-	part := b.ReadFailures(self, clauses)
+	part := b.parts.ReadFailures(self, clauses)
 	part.Name = sym.FullName
 	part.Title = sym.Title()
 	part.Template = sym.FullName
@@ -292,8 +294,8 @@ func (b *Builder) addGroupFailures(sym *symbols.Symbol) {
 	part.Owner = sym.OuterNode
 	part.Place = sym.Space.HomeDomain() // the failure domain that the group is declared in
 	part.Pos = b.Pos(sym.Name.Span)
-	if parts := b.AddParts(part, 1, sym.Name); parts.Count > 0 {
-		leaf := b.Leaf(parts.First, sym.Name)
+	if parts := b.parts.AddParts(part, 1, sym.Name); parts.Count > 0 {
+		leaf := b.parts.Leaf(parts.First, sym.Name)
 		whole := &b.Sys.Nodes[sym.OuterNode]
 		whole.Children = append(whole.Children, leaf)
 	}
@@ -310,7 +312,7 @@ func (b *Builder) groupOutage(sym *symbols.Symbol, at syntax.Node) int {
 	if b.Sys.Nodes[sym.Node].Kind == model.Missing {
 		return model.None
 	}
-	return b.Leaf(b.WholePart(sym, at), at)
+	return b.parts.Leaf(b.WholePart(sym, at), at)
 }
 
 // groupIn returns the group inside node, if node only adds the outages of that group as a whole. Otherwise it returns

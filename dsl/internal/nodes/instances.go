@@ -1,9 +1,7 @@
 package nodes
 
 import (
-	"slices"
-
-	"nines/dsl/internal/resolve"
+	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -74,7 +72,7 @@ func (b *Builder) runListOf(x syntax.Expr) runList {
 			}
 		}
 	})
-	switch x := resolve.Unparen(x).(type) {
+	switch x := inspect.Unparen(x).(type) {
 	case *syntax.Series:
 	case *syntax.Members:
 		list.redundant = x.Word != "all" && len(list.entries) > 1
@@ -110,64 +108,4 @@ func (b *Builder) runBy(sym *symbols.Symbol) (found []*symbols.Symbol, parts []i
 		}
 	}
 	return found, parts
-}
-
-// TurnsOf returns what a maintenance of the service or group sym takes out, in order. Each entry is a component, a whole
-// service, or sym itself.
-//
-//   - In the mode takeWhole, or if sym has no instances, the only entry is sym.
-//   - A service that is one of several redundant members is taken out whole.
-//   - Any other service or group that sym runs is replaced by its own turns.
-//   - In the mode takeRolling, the replicas and copies that sym creates for its dependencies follow.
-func (b *Builder) TurnsOf(sym *symbols.Symbol, how TakeoutMode) []ListEntry {
-	var turns []ListEntry
-	if how != TakeWhole {
-		turns = b.appendTurns(nil, sym, how, map[ListEntry]bool{{Whole: sym}: true})
-	}
-	if turns == nil {
-		return []ListEntry{{Whole: sym}}
-	}
-	return turns
-}
-
-// appendTurns appends the turns for the instances of sym. It skips the entries in seen, and adds those that it visits.
-func (b *Builder) appendTurns(turns []ListEntry, sym *symbols.Symbol, how TakeoutMode, seen map[ListEntry]bool) []ListEntry {
-	parts := slices.Clone(sym.Members)
-	var copies runList
-	if how == TakeRolling {
-		for _, made := range sym.ReplicaSets {
-			parts = made.AppendTo(parts)
-		}
-		copies.redundant = true
-		for _, made := range copiesMadeBy(sym) {
-			copies.entries = append(copies.entries, ListEntry{Whole: made})
-		}
-	}
-	var components runList
-	for _, part := range parts {
-		if b.Sys.Parts[part].Kind != model.ServiceItself {
-			components.entries = append(components.entries, ListEntry{Part: part})
-		}
-	}
-	for _, list := range append(b.runListsOf(sym), components, copies) {
-		for _, entry := range list.entries {
-			if seen[entry] {
-				continue
-			}
-			seen[entry] = true
-			if entry.Whole == nil {
-				turns = append(turns, entry)
-				continue
-			}
-			isService := entry.Whole.Kind == symbols.ServiceKind
-			before := len(turns)
-			if !isService || !list.redundant {
-				turns = b.appendTurns(turns, entry.Whole, how, seen)
-			}
-			if isService && len(turns) == before {
-				turns = append(turns, entry)
-			}
-		}
-	}
-	return turns
 }

@@ -13,6 +13,9 @@ import (
 
 // This file turns what was written into members, for expressions, `runs` and every kind of group.
 
+// anyMembers takes the place of a kind of group where the members do not have to be components.
+const anyMembers symbols.Kind = ""
+
 // buildMembers returns a new list with the node of each member of m. Unless group is anyMembers, they must be components,
 // and the nodes are leaves. The list is incomplete after an error.
 //
@@ -29,7 +32,7 @@ func (b *Builder) buildMembers(m *syntax.Members, group symbols.Kind) []int {
 		b.warnRepeated(m.List)
 		return b.buildEntries(m.List, group)
 	case b.CreatesReplicas[m]:
-		return b.LeavesOf(b.ReplicasOf(m), m)
+		return b.parts.LeavesOf(b.ReplicasOf(m), m)
 	}
 	r := b.Resolve(m.Part)
 	if r == nil || !b.checkMemberKind(r, m.Part, group) {
@@ -53,9 +56,9 @@ func (b *Builder) buildEntries(list []syntax.Expr, group symbols.Kind) []int {
 	var nodes []int
 	for _, entry := range list {
 		m, _ := entry.(*syntax.Members)
-		ref, isName := resolve.Unparen(entry).(*syntax.Ref)
+		ref, isName := inspect.Unparen(entry).(*syntax.Ref)
 		_, isEnclosed := entry.(*syntax.ParenExpr)
-		takesExpressions := group == symbols.AnyMembers
+		takesExpressions := group == anyMembers
 		switch {
 		case b.CreatesReplicas[m] && !(takesExpressions && inspect.HasCount(m)):
 			nodes = append(nodes, b.buildMembers(m, group)...)
@@ -74,7 +77,7 @@ func (b *Builder) buildEntries(list []syntax.Expr, group symbols.Kind) []int {
 	return nodes
 }
 
-// buildComponents returns the leaves of m, the members of the group or service sym, and adds their parts to sym.members.
+// buildComponents returns the leaves of m, the members of the group or service sym, and adds their parts to sym.Members.
 func (b *Builder) buildComponents(sym *symbols.Symbol, m *syntax.Members) []int {
 	leaves := b.buildMembers(m, sym.Kind)
 	for _, leaf := range leaves {
@@ -85,7 +88,7 @@ func (b *Builder) buildComponents(sym *symbols.Symbol, m *syntax.Members) []int 
 
 // ReplicasOf returns the parts that m, such as `pod x 3`, has created. It returns nil after an error.
 func (b *Builder) ReplicasOf(m *syntax.Members) []int {
-	replicas, made := b.ReplicaParts[parts.ReplicaKey{Members: m, In: b.Here}]
+	replicas, made := b.parts.ReplicaParts[parts.ReplicaKey{Members: m, In: b.Here}]
 	if !made { // the reason has been reported
 		b.FailWithoutMessage()
 		return nil
@@ -104,9 +107,9 @@ func (b *Builder) nodesOf(r *resolve.Referent, ref *syntax.Ref) []int {
 	case r == nil:
 		return nil
 	case r.NamesParts():
-		return b.LeavesOf(b.ListParts(r, ref), ref)
+		return b.parts.LeavesOf(b.ListParts(r, ref), ref)
 	}
-	b.CheckNotCache(r, ref)
+	b.parts.CheckNotCache(r, ref)
 	if !b.CountListItems(len(r.Nodes), ref) { // the model has become too large
 		return nil
 	}
@@ -130,7 +133,7 @@ func memberExpressions(m *syntax.Members) []syntax.Expr {
 // checkMemberKind reports whether ref, which resolved to r, can supply members to the given kind of group. If not, it
 // reports an error.
 func (b *Builder) checkMemberKind(r *resolve.Referent, ref *syntax.Ref, group symbols.Kind) bool {
-	if group == symbols.AnyMembers || r.NamesParts() && r.Symbol.Kind != symbols.DomainKind {
+	if group == anyMembers || r.NamesParts() && r.Symbol.Kind != symbols.DomainKind {
 		return true
 	}
 	d := b.Report("E026", ref.Span,

@@ -9,6 +9,7 @@ import (
 	"nines/dsl/internal/lower"
 	"nines/dsl/internal/resolve"
 	"nines/dsl/internal/symbols"
+	"nines/dsl/internal/units"
 	"nines/dsl/internal/walk"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -36,7 +37,7 @@ func (b *Builder) groupNeeds(items []*syntax.Need) []*syntax.Need {
 func (b *Builder) startsBareList(need *syntax.Need) bool {
 	m, isMembers := need.X.(*syntax.Members)
 	countsName := isMembers && m.Part != nil && inspect.HasCount(m) && !b.CreatesReplicas[m]
-	return countsName && !resolve.HasOptions(need) && b.namesOneMember(m.Part)
+	return countsName && !inspect.HasOptions(need) && b.namesOneMember(m.Part)
 }
 
 // mergeBareList merges the list at the start of items into one item, and also returns how many items that covers. The
@@ -47,7 +48,7 @@ func mergeBareList(items []*syntax.Need) (merged *syntax.Need, length int) {
 	group := &syntax.Members{Span: m.Span, Word: m.Word, K: m.K, List: []syntax.Expr{m.Part}, Form: syntax.Bare}
 	last := first
 	for _, next := range items[1:] {
-		if resolve.HasOptions(last) || inspect.StartsWithCount(next.X) {
+		if inspect.HasOptions(last) || inspect.StartsWithCount(next.X) {
 			break
 		}
 		group.List = append(group.List, next.X)
@@ -67,7 +68,7 @@ func (b *Builder) namesOneMember(ref *syntax.Ref) bool {
 	if sym == nil || b.PassesThroughArray(ref) {
 		return false
 	}
-	wholeArray := sym.IsArray && !resolve.EndsWithIndex(ref)
+	wholeArray := sym.IsArray && !inspect.EndsWithIndex(ref)
 	return !wholeArray && groupMembers(sym.Decl) == nil
 }
 
@@ -109,7 +110,7 @@ func (b *Builder) buildNeed(sym *symbols.Symbol, need *syntax.Need) int {
 func (b *Builder) buildCachedNeed(node int, need *syntax.Need) int {
 	via := need.Via
 	cache := b.Find(via.Text, via.Span, symbols.CacheKind)
-	if cache == nil { // find has reported it
+	if cache == nil { // Find has reported it
 		return node
 	}
 	if cache.Kind != symbols.CacheKind {
@@ -137,10 +138,29 @@ func (b *Builder) buildPartialNeed(node int, need *syntax.Need) int {
 	return mix
 }
 
+// reportIfHitsIsDuration reports an error and returns true if the `hits` of a dependency is a duration instead of a
+// share of the requests, as in `needs grid else battery for 8h`, where `for` is a synonym of `hits`.
+func (b *Builder) reportIfHitsIsDuration(need *syntax.Need) bool {
+	if got := b.Eval(need.Hits); got.Invalid() || got.Dim != units.DurationDim {
+		return false
+	}
+	// There is no automatic edit, because `tolerates` is only a guess and would drop a fallback.
+	d := b.Report("E031", need.Hits.Extent(), "`%s` takes a share of the requests, but `%s` is a duration.",
+		b.TypedKeyword("hits", need.Hits), syntax.Written(need.Hits))
+	if fallback, is := need.X.(*syntax.Else); is {
+		d.Help("If the fallback runs out after that time, replace it with `needs %s tolerates %s`.",
+			syntax.Written(fallback.X), syntax.Written(need.Hits))
+	} else {
+		d.Help("If shorter outages do no harm, write `needs %s tolerates %s`.",
+			syntax.Written(need.X), syntax.Written(need.Hits))
+	}
+	return true
+}
+
 // dependencyPath returns the names in a path such as `eu.db`, or else the source of the whole expression.
 func dependencyPath(x syntax.Expr) []string {
-	text := syntax.Written(resolve.Unparen(x))
-	if _, isPath := resolve.Unparen(x).(*syntax.Ref); isPath {
+	text := syntax.Written(inspect.Unparen(x))
+	if _, isPath := inspect.Unparen(x).(*syntax.Ref); isPath {
 		return strings.Split(text, ".")
 	}
 	return []string{text}
@@ -177,9 +197,9 @@ func (b *Builder) withRetry(node int, need *syntax.Need) int {
 	return call
 }
 
-// CheckRetriedNeeds turns each dependency with `retry` that has no errors to retry into a plain dependency, and records
+// DropUselessRetries turns each dependency with `retry` that has no errors to retry into a plain dependency, and records
 // that the `retry` has no effect. The errors must have been propagated.
-func (b *Builder) CheckRetriedNeeds() {
+func (b *Builder) DropUselessRetries() {
 	for _, need := range b.RetriedNeeds {
 		n := &b.Sys.Nodes[need.Node]
 		hasErrors := b.Graph.RetryHelps(need.Node)

@@ -216,7 +216,8 @@ func (b *Builder) runsBalancerOf(sym *symbols.Symbol, r *syntax.Runs, node int) 
 		if n.Kind == model.Pool || b.Traffic.Rotations[node] != nil {
 			balancer := runsBalancer{retryPolicy: policyOf(n), group: node}
 			if n.Kind != model.Pool && r.Retry != nil {
-				balancer.tries = float64(min(b.EvalWholeNumber(r.Retry, "`retry`", 0, resolve.MaxParts)+1, len(n.Children)))
+				retries := b.EvalWholeNumber(r.Retry, "`retry`", 0, resolve.MaxParts)
+				balancer.tries = float64(min(retries+1, len(n.Children)))
 			}
 			if b.declaredShares(r.Members) != nil {
 				balancer.capacity = b.totalShare(node)

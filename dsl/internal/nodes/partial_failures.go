@@ -22,7 +22,7 @@ func (b *Builder) addPartialFailures(sym *symbols.Symbol, self parts.Subject, n 
 			continue
 		}
 		errorsBefore := b.ErrorCount()
-		mode := b.FailureMode(self, f)
+		mode := b.parts.FailureMode(self, f)
 		hits := b.EvalProbability(f.Hits, "`hits`")
 		if b.ErrorCount() > errorsBefore {
 			continue
@@ -50,9 +50,9 @@ func (b *Builder) addFailingService(sym *symbols.Symbol, mode model.Mode, f *syn
 	part.Pos = mode.Pos
 	b.Sys.Nodes[node].Name = part.Name
 	b.Sys.Nodes[node].Title = part.Title
-	if parts := b.AddParts(&part, 1, f); parts.Count > 0 {
+	if parts := b.parts.AddParts(&part, 1, f); parts.Count > 0 {
 		sym.Members = append(sym.Members, parts.First)
-		leaf := b.Leaf(parts.First, f)
+		leaf := b.parts.Leaf(parts.First, f)
 		b.Sys.Nodes[node].Children = []int{leaf}
 	}
 	return node

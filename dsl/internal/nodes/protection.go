@@ -1,13 +1,11 @@
 package nodes
 
 import (
-	"fmt"
 	"slices"
 
-	"nines/dsl/internal/diag"
 	"nines/dsl/internal/eval"
+	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/lower"
-	"nines/dsl/internal/resolve"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/internal/units"
 	"nines/dsl/syntax"
@@ -15,32 +13,27 @@ import (
 	"nines/model/dist"
 )
 
-// This file compiles `lag`, `backup` and the requirements on `rpo`.
+// This file compiles `lag` and `backup`.
 
-// A protectedGroup is a standby, store or single component with `lag` or `backup`. It has the index of its model.Protection.
-type protectedGroup struct {
+// A ProtectedGroup is a standby, store or single component with `lag` or `backup`. It has the index of its
+// model.Protection.
+type ProtectedGroup struct {
 	Sym     *symbols.Symbol
 	at      syntax.Node // its `backup`, or else its `lag`
 	restore dist.Law    // nil without a backup
 }
 
-// IsProtected reports whether a declaration has `lag` or `backup`.
-func IsProtected(decl syntax.Statement) bool {
-	lag, backup := resolve.ProtectionOptions(decl)
-	return lag != nil || backup != nil
-}
-
 // ReadProtections adds a model.Protection for each group with `lag` or `backup`. All nodes must be built.
 func (b *Builder) ReadProtections() {
 	for sym := range b.AllSymbols() {
-		lag, backup := resolve.ProtectionOptions(sym.Decl)
+		lag, backup := inspect.ProtectionOptions(sym.Decl)
 		if lag == nil && backup == nil {
 			continue
 		}
 		p := b.copiesOf(sym)
-		g := protectedGroup{Sym: sym, at: lag}
+		g := ProtectedGroup{Sym: sym, at: lag}
 		if lag != nil {
-			p.Lag = b.evalLoss(lag, "`lag`")
+			p.Lag = b.EvalLoss(lag, "`lag`")
 		}
 		if backup != nil {
 			g.at = backup
@@ -51,20 +44,6 @@ func (b *Builder) ReadProtections() {
 		b.Protected = append(b.Protected, g)
 		b.Sys.Protections = append(b.Sys.Protections, p)
 	}
-}
-
-// evalLoss evaluates a time of writes, which may be 0.
-func (b *Builder) evalLoss(x syntax.Quantity, what string) float64 {
-	got := b.EvalAs(x, what, units.DurationDim)
-	if got.Invalid() {
-		return 0
-	}
-	if got.Value.Sign() < 0 {
-		b.Report("E034", x.Extent(), "%s cannot be negative, but this is %s.", what, got).
-			Help("Use a time of zero or more.")
-		return 0
-	}
-	return b.ToFloat(got, x)
 }
 
 // copiesOf returns a Protection that says where the standby, store or component sym keeps its data.
@@ -100,7 +79,7 @@ func (b *Builder) copiesOf(sym *symbols.Symbol) model.Protection {
 }
 
 // checkProtection reports a `lag` or `backup` that the group cannot have.
-func (b *Builder) checkProtection(g protectedGroup, p *model.Protection) {
+func (b *Builder) checkProtection(g ProtectedGroup, p *model.Protection) {
 	name := g.Sym.Name.Text
 	word := "lag"
 	if g.restore != nil {
@@ -168,7 +147,7 @@ func (b *Builder) AddRestores() {
 
 // checkRestoreTimes reports an error and returns false if a store or component depends on a part that has no repair
 // time. A standby has been checked for that already.
-func (b *Builder) checkRestoreTimes(g protectedGroup) bool {
+func (b *Builder) checkRestoreTimes(g ProtectedGroup) bool {
 	node := g.Sym.Node
 	if g.Sym.Kind == symbols.ComponentKind {
 		node = b.Sys.Targets[b.TargetNamed(g.Sym.FullName)].Node
@@ -234,54 +213,3 @@ func (b *Builder) referencesTo(node, except int) []*int {
 	}
 	return references
 }
-
-// ReadRPO fills in q from m, a comparison of `rpo`. The argument hasTarget says whether q.Target is valid.
-func (b *Builder) ReadRPO(q *model.Requirement, m *syntax.Measure, hasTarget bool) {
-	if hasTarget && !b.checkProtected(b.Sys.Targets[q.Target], m.Name) {
-		return
-	}
-	hasWindow := m.Window != nil
-	if q.AtLeast || m.At != nil || m.Against != nil || m.Over != nil || hasWindow != (m.Confidence != nil) {
-		b.Report("E063", m.Span, "`rpo` takes an upper limit, and may have both a window and a share of windows.").
-			Help("Write `rpo <= 1h`. To accept rare events, write `rpo <= 1h in 1y with 95%%`.")
-		return
-	}
-	limit := b.evalLoss(m.Bound, "`rpo`")
-	if !hasWindow {
-		q.Bound.P = limit
-		return
-	}
-	q.Measure = model.WindowsMet
-	q.AtLeast = true
-	q.Loss = limit
-	q.Window = b.EvalPositive(m.Window, "`in`", units.DurationDim)
-	q.Bound = b.EvalProbability(m.Confidence, "`with`")
-	q.Objective = fmt.Sprintf("rpo %s in %s", diag.SecondsText(limit), diag.SecondsText(q.Window))
-	if IsZeroOrOne(q.Bound) {
-		b.Report("E063", m.Confidence.Extent(), "`with` must be above 0%% and below 100%%.").
-			Help("Use a share of windows such as `with 95%%`. To limit every event, remove `in` and `with`.")
-	}
-}
-
-// checkProtected reports whether the target t has an RPO, and reports an error at the name of the measure if not.
-func (b *Builder) checkProtected(t model.Target, measure *syntax.Name) bool {
-	i := slices.IndexFunc(b.Symbols, func(sym *symbols.Symbol) bool { return sym.FullName == t.Name })
-	switch {
-	case i >= 0 && IsProtected(b.Symbols[i].Decl):
-		return true
-	case t.Kind == string(symbols.StandbyKind):
-		b.Report("E062", measure.Span, "The `rpo` of `%s` is unknown: it has neither `lag` nor `backup`.", t.Name).
-			Help("Add its replication lag, such as `lag 5s`. For synchronous replication, write `lag 0s`.")
-	case t.Kind == string(symbols.StoreKind) && i >= 0:
-		b.Report("E062", measure.Span, "The `rpo` of `%s` is unknown: it has no `backup`.", t.Name).
-			Help("Add one to the store, such as `backup every 1d restore 4h`.")
-	default:
-		b.Report("E062", measure.Span, "`rpo` applies only to a component, a standby or a whole store, which `%s` is not.",
-			t.Name).
-			Help("Name the component, standby or store that holds its data, as in `require db.rpo <= 1h`.")
-	}
-	return false
-}
-
-// IsZeroOrOne reports whether p is 0 or 1. A value that was already reported as invalid has P == Q == 0, and is neither.
-func IsZeroOrOne(p model.Prob) bool { return (p.P == 0) != (p.Q == 0) }

@@ -32,14 +32,14 @@ func (b *Builder) AddReducedService() {
 		}
 		timer := model.NewReducedService(sym.FullName, lasts, b.Pos(s.Serves.Span))
 		timer.Title = sym.Title()
-		if added := b.AddParts(&timer, 1, s.Serves); added.Count > 0 {
+		if added := b.parts.AddParts(&timer, 1, s.Serves); added.Count > 0 {
 			b.reduceService(sym, added.First, share, s.Serves)
 		}
 	}
 }
 
-// reduceService makes the standby sym serve only a share of its requests while b.sys.Parts[timer] is down. It wraps the
-// standby in a new node, and redirects the callers of the standby and b.sys.Targets to that node. at is the `serves`
+// reduceService makes the standby sym serve only a share of its requests while b.Sys.Parts[timer] is down. It wraps the
+// standby in a new node, and redirects the callers of the standby and b.Sys.Targets to that node. at is the `serves`
 // clause.
 func (b *Builder) reduceService(sym *symbols.Symbol, timer int, share model.Prob, at syntax.Node) {
 	standby := sym.Node
@@ -48,7 +48,7 @@ func (b *Builder) reduceService(sym *symbols.Symbol, timer int, share model.Prob
 	// A request must get past both the standby and a throttle. The throttle is "timer else alwaysUp". While the timer
 	// is up, every request passes. While it is down, requests go to the fallback alwaysUp, which covers only the share.
 	alwaysUp := b.addAlwaysUp(at)
-	throttle := model.NewNode(model.Else, b.Leaf(timer, at), alwaysUp)
+	throttle := model.NewNode(model.Else, b.parts.Leaf(timer, at), alwaysUp)
 	throttle.Covers = share
 	wrapper := model.NewNode(model.Series, standby, b.AddNode(throttle, at))
 	wrapper.Name = sym.FullName

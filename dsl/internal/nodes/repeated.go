@@ -3,7 +3,6 @@ package nodes
 import (
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/inspect"
-	"nines/dsl/internal/resolve"
 	"nines/dsl/syntax"
 )
 
@@ -19,7 +18,7 @@ func (b *Builder) warnRepeated(list []syntax.Expr) { b.warnRepeatedIn(list, "") 
 // appendAlternatives appends the alternatives of x to list, or x itself if it has none.
 func appendAlternatives(list []syntax.Expr, x syntax.Expr) []syntax.Expr {
 	var items []syntax.Expr
-	switch x := resolve.Unparen(x).(type) {
+	switch x := inspect.Unparen(x).(type) {
 	case *syntax.Parallel:
 		items = x.Items
 	case *syntax.Else:
@@ -50,7 +49,7 @@ type listedName struct {
 // warnRepeatedIn warns about names in a list that refer to the same thing. For a repeated single component, the warning
 // suggests replicas instead. The suggestion begins with prefix, so "any of " gives `any of db x 2`.
 func (b *Builder) warnRepeatedIn(list []syntax.Expr, prefix string) {
-	for _, e := range b.listedNames(list) {
+	for _, e := range listedNames(list) {
 		if e.repeat == nil {
 			continue
 		}
@@ -78,12 +77,12 @@ func (b *Builder) warnRepeatedIn(list []syntax.Expr, prefix string) {
 
 // listedNames returns the first occurrence of each name in list, with its repeats. An array and one of its members
 // count as the same name.
-func (b *Builder) listedNames(list []syntax.Expr) []*listedName {
+func listedNames(list []syntax.Expr) []*listedName {
 	var entries []*listedName
 	byName := map[string]*listedName{}
 	byArray := map[string]*listedName{} // like byName, but without the index: `disk[2]` is stored under "disk"
 	for _, x := range list {
-		ref, named := resolve.Unparen(x).(*syntax.Ref)
+		ref, named := inspect.Unparen(x).(*syntax.Ref)
 		if !named {
 			continue
 		}

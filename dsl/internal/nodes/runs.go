@@ -6,7 +6,6 @@ import (
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/lower"
-	"nines/dsl/internal/resolve"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -106,7 +105,7 @@ func (b *Builder) namedAlone(m *syntax.Members) *symbols.Symbol {
 // the service depends on, and the pool of components inside that node, or model.None if there is no such pool.
 func (b *Builder) buildRunsOfName(named *symbols.Symbol, r *syntax.Runs) (node, pool int) {
 	m := r.Members
-	node = b.SingleNode(m.Part)
+	node = b.parts.SingleNode(m.Part)
 	if members, _ := syntax.Group(named.Decl); members == nil || node == model.None {
 		return node, model.None
 	}
@@ -168,7 +167,7 @@ func (b *Builder) hasNonComponent(m *syntax.Members) bool {
 		return b.namesNonComponent(m.Part)
 	}
 	return slices.ContainsFunc(m.List, func(x syntax.Expr) bool {
-		switch x := resolve.Unparen(x).(type) {
+		switch x := inspect.Unparen(x).(type) {
 		case *syntax.Ref:
 			return b.namesNonComponent(x)
 		case *syntax.Members:

@@ -36,7 +36,7 @@ func (b *Builder) buildService(sym *symbols.Symbol, s *syntax.Service) model.Nod
 	}
 	written := latency.Service{Replicas: slices.Clone(n.Children)}
 	self := parts.Subject{Kind: symbols.ServiceKind, Name: s.Name.Text, At: s.Name.Span, Extent: s.Span}
-	b.addOwnFailures(sym, b.ReadFailures(self, s.Clauses), &n)
+	b.addOwnFailures(sym, b.parts.ReadFailures(self, s.Clauses), &n)
 	firstDependency := len(n.Children)
 	b.addDependencies(sym, s, &n)
 	written.Dependencies = slices.Clone(n.Children[firstDependency:])
@@ -53,12 +53,12 @@ func (b *Builder) buildService(sym *symbols.Symbol, s *syntax.Service) model.Nod
 		b.readServiceDemand(sym.Node, d)
 	}
 	if open, ok := clauses.single["hours"].(*syntax.Open); ok {
-		b.ServiceHours[sym.Node] = b.ReadHours(open.Hours)
+		b.ServiceHours[sym.Node] = b.EvalHours(open.Hours)
 	}
 	b.readPriority(sym)
-	b.ReadErrors(sym)
-	b.ReadLatency(sym)
-	if rate := b.ReadCapacity(self, s.Clauses); rate > 0 {
+	b.parts.ReadErrors(sym)
+	b.parts.ReadLatency(sym)
+	if rate := b.parts.ReadCapacity(self, s.Clauses); rate > 0 {
 		b.Traffic.Capacity[sym.Node] = rate
 	}
 	return n
@@ -76,9 +76,9 @@ func (b *Builder) addOwnFailures(sym *symbols.Symbol, part *model.Part, n *model
 	part.Kind = model.ServiceItself
 	part.Owner = sym.Node
 	part.Pos = b.Pos(sym.Name.Span)
-	if parts := b.AddParts(part, 1, sym.Name); parts.Count > 0 {
+	if parts := b.parts.AddParts(part, 1, sym.Name); parts.Count > 0 {
 		sym.Members = append(sym.Members, parts.First)
-		n.Children = append(n.Children, b.Leaf(parts.First, sym.Name))
+		n.Children = append(n.Children, b.parts.Leaf(parts.First, sym.Name))
 	}
 }
 
@@ -177,7 +177,9 @@ func (b *Builder) addDependencies(sym *symbols.Symbol, s *syntax.Service, n *mod
 
 // addServiceDeploys adds bad deploys and dropped requests to n, the node of the service sym. A service with neither
 // `deploys` nor `no deploys` gets its file's default, if any.
-func (b *Builder) addServiceDeploys(sym *symbols.Symbol, clauses serviceClauses, balanced []*balancedReplicas, n *model.Node) {
+func (b *Builder) addServiceDeploys(
+	sym *symbols.Symbol, clauses serviceClauses, balanced []*balancedReplicas, n *model.Node,
+) {
 	streams := clauses.deploys // each `deploys` clause describes one stream of deploys
 	if streams == nil {
 		file := sym.Space.File()

@@ -6,9 +6,7 @@ import (
 	"slices"
 
 	"nines/dsl/internal/eval"
-	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/lower"
-	"nines/dsl/internal/rewrite"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -22,7 +20,7 @@ import (
 // no spare.
 func (b *Builder) buildStandby(sym *symbols.Symbol, s *syntax.Standby) model.Node {
 	errorsBefore := b.ErrorCount()
-	n := model.NewNode(model.Standby, b.buildMembers(s.Members, symbols.AnyMembers)...)
+	n := model.NewNode(model.Standby, b.buildMembers(s.Members, anyMembers)...)
 	b.recordUnlimitedGroup(s.Members.Span, memberExpressions(s.Members))
 	for position, child := range n.Children {
 		if child == model.None {
@@ -60,85 +58,6 @@ func (b *Builder) buildStandby(sym *symbols.Symbol, s *syntax.Standby) model.Nod
 	return n
 }
 
-// A ListEntry is one element of a list of components, such as the list after `hits` in a shock. It is either a whole
-// service, system or group, or a single component.
-type ListEntry struct {
-	Whole *symbols.Symbol // nil for a single component
-	Part  int             // the single component
-}
-
-// ListEntries returns symbols as the entries of a list of components. A standby of services is replaced by its members,
-// in their declared order, and so is such a standby among those members. For example, a standby of the services east and
-// west becomes east and west.
-//
-// ref is the reference that names symbols. The result is nil after an error, such as a member that has no name.
-func (b *Builder) ListEntries(found []*symbols.Symbol, ref *syntax.Ref) []ListEntry {
-	var entries []ListEntry
-	seen := map[*symbols.Symbol]bool{} // Standbys can share members, or form a dependency cycle.
-	for _, sym := range found {
-		var ok bool
-		if entries, ok = b.appendEntries(entries, sym, ref, seen); !ok {
-			return nil
-		}
-	}
-	if entries == nil { // The standbys contain only each other. checkCycles reports that.
-		b.FailWithoutMessage()
-	}
-	return entries
-}
-
-// appendEntries appends the entries for sym, unless sym is in seen; see listEntries. It adds each symbol that it visits
-// to seen. It returns false after reporting an error at ref.
-func (b *Builder) appendEntries(
-	entries []ListEntry, sym *symbols.Symbol, ref *syntax.Ref, seen map[*symbols.Symbol]bool,
-) ([]ListEntry, bool) {
-	if seen[sym] {
-		return entries, true
-	}
-	seen[sym] = true
-	if sym.StackedMembers == nil {
-		return append(entries, ListEntry{Whole: sym}), true
-	}
-	for _, node := range sym.StackedMembers {
-		if node == model.None { // an invalid member, which has been reported
-			continue
-		}
-		if n := &b.Sys.Nodes[node]; n.Kind == model.Leaf {
-			entries = append(entries, ListEntry{Part: n.Part})
-			continue
-		}
-		member := b.symbolOfNode(node)
-		if member == nil {
-			b.Report("E022", ref.Span,
-				"Standby `%s` has a member that is an expression, but components are needed here.", sym.FullName).
-				Related(b.DeclaredAt(sym)).
-				Help("List the components, domains or groups by name.")
-			return nil, false
-		}
-		var ok bool
-		if entries, ok = b.appendEntries(entries, member, ref, seen); !ok {
-			return nil, false
-		}
-	}
-	// A standby with a `fails` clause has one more component, which represents these failures.
-	for _, part := range sym.Members {
-		if b.Sys.Parts[part].Kind == model.ServiceItself {
-			entries = append(entries, ListEntry{Part: part})
-		}
-	}
-	return entries, true
-}
-
-// symbolOfNode returns the service, system or group that is represented by node, or nil if there is none.
-func (b *Builder) symbolOfNode(node int) *symbols.Symbol {
-	for _, sym := range b.Symbols {
-		if sym.Node == node || sym.OuterNode == node {
-			return sym
-		}
-	}
-	return nil
-}
-
 // readStandbySettings sets n.Waiting, which describes the spares and the failover, from the declaration s.
 func (b *Builder) readStandbySettings(s *syntax.Standby, n *model.Node) {
 	w := lower.InstantFailover()
@@ -159,7 +78,7 @@ func (b *Builder) readStandbySettings(s *syntax.Standby, n *model.Node) {
 		}
 	}
 	if s.Detect != nil {
-		w.Detect, w.By = b.ReadDetection(s.Detect) // w.By is the name of the detector, if any
+		w.Detect, w.By = b.parts.ReadDetection(s.Detect) // w.By is the name of the detector, if any
 		// A plain duration usually means an exponential distribution. If a member is a whole service or system, it is a
 		// fixed threshold instead: an outage that long triggers the failover.
 		_, isDistribution := s.Detect.(*syntax.Law)
@@ -219,9 +138,9 @@ func (b *Builder) AnchorStandbys() {
 			continue
 		}
 		anchor := model.NewPart(sym.FullName)
-		if parts := b.AddParts(&anchor, 1, sym.Name); parts.Count > 0 {
+		if parts := b.parts.AddParts(&anchor, 1, sym.Name); parts.Count > 0 {
 			w := b.Sys.Nodes[sym.Node].Waiting
-			w.Needs = append(w.Needs, b.Leaf(parts.First, sym.Name))
+			w.Needs = append(w.Needs, b.parts.Leaf(parts.First, sym.Name))
 		}
 	}
 }
@@ -280,14 +199,15 @@ func (b *Builder) repeatedMemberHelp(group *symbols.Symbol, part int) string {
 	return fmt.Sprintf("For %d separate instances, replace the members with `%s x %[1]d`.", len(group.Members), p.Name)
 }
 
-// checkFailoverMembers checks the members of a standby, or of a quorum with a leader, and records them in
-// b.failoverGroups. over is the group's network, or nil. It reports an error in these cases:
+// recordFailoverMembers checks the members of a standby, or of a quorum with a leader, and records them in
+// b.FailoverGroups. over is the group's network, or nil. It reports an error in these cases:
 //   - A member is already in such a group. Only standbys can share members with each other.
 //   - A member, one of its domains or a part of the network has an availability but no repair time.
-func (b *Builder) checkFailoverMembers(sym *symbols.Symbol, members *syntax.Members, over *model.Over) {
+func (b *Builder) recordFailoverMembers(sym *symbols.Symbol, members *syntax.Members, over *model.Over) {
 	for _, part := range sym.Members {
 		first := b.FailoverGroups[part]
-		sharedByStandbys := first != nil && first != sym && first.Kind == symbols.StandbyKind && sym.Kind == symbols.StandbyKind
+		sharedByStandbys := first != nil && first != sym &&
+			first.Kind == symbols.StandbyKind && sym.Kind == symbols.StandbyKind
 		if first != nil && !sharedByStandbys {
 			help := "List it only once. Only standbys can share a member with each other."
 			if first == sym {
@@ -362,60 +282,5 @@ func (b *Builder) readFailedFailover(s *syntax.Standby, n *model.Node) {
 		}
 		w.Succeeds = b.EvalProbability(t.Share, "`fails`").Not()
 		w.Else = b.EvalTime(t.Repair, "`repair`", eval.ZeroAllowed)
-	}
-}
-
-// addGroupTargets makes a standby or quorum a target, so that it gets its own results, if nothing refers to it or if it
-// has a requirement. In a model without other targets, that applies to each one that nothing depends on. A standby that
-// contains services, or has `lag` or `backup`, is always a target. addGroupTargets then sorts all targets back into file
-// order.
-func (b *Builder) addGroupTargets() {
-	required := map[*syntax.Name]bool{} // the declared names that are subjects of requirements
-	for _, s := range b.Statements {
-		r, ok := s.Statement.(*syntax.Require)
-		if ok && inspect.OmitsMeasure(r) {
-			r = rewrite.WithAvailability(r)
-		}
-		if ok && r.Subject != nil {
-			if sym, _ := s.In.LookupPath(r.Subject.Path); sym != nil {
-				required[sym.Name] = true
-			}
-		}
-	}
-	before := len(b.Sys.Targets)
-	isNeeded := func(sym *symbols.Symbol) bool {
-		needsIt := func(n model.Node) bool { return slices.Contains(n.Children, sym.ServingNode()) }
-		return slices.ContainsFunc(b.Sys.Nodes, needsIt)
-	}
-	for sym := range b.AllSymbols() {
-		if sym.Kind != symbols.StandbyKind && sym.Kind != symbols.QuorumKind {
-			continue
-		}
-		isAsked := required[sym.Name] || IsProtected(sym.Decl) || (sym.Kind == symbols.StandbyKind && b.Sys.Stacked(sym.Node))
-		isAlone := before == 0 && !isNeeded(sym)
-		if !isAsked && !isAlone && sym.Used {
-			continue
-		}
-		sym.MayBeForgotten = !isAsked && !isAlone
-		b.AddTarget(sym, sym.ServingNode(), sym.FullName, sym.Title())
-	}
-	if len(b.Sys.Targets) > before {
-		b.sortTargets()
-	}
-}
-
-// sortTargets sorts the targets into file order, and updates the target indexes that the builder holds.
-func (b *Builder) sortTargets() {
-	// Nodes are reserved in file order, so their indexes give that order.
-	slices.SortStableFunc(b.Sys.Targets, func(t, u model.Target) int { return t.Node - u.Node })
-	moved := make([]int, len(b.Sys.Targets)) // the new index of each target, by its old index
-	for i, t := range b.Sys.Targets {
-		moved[b.TargetOfNode[t.Node]] = i
-		b.TargetOfNode[t.Node] = i
-	}
-	for _, list := range b.TargetsByKind {
-		for i, old := range list {
-			list[i] = moved[old]
-		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/dsl/internal/eval"
+	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/resolve"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
@@ -26,7 +27,7 @@ func (b *Builder) addStartups() {
 	}
 	var structure *model.Structure // the graph of hard dependencies; built only if there is a cold start
 	for sym := range symbols.DeclaredAs[*syntax.Service](b.Scope) {
-		cold := resolve.AtMostOne[*syntax.ColdStart](b.Resolver, sym, "cold start")
+		cold := resolve.AtMostOne[*syntax.ColdStart](b.parts.Resolver, sym, "cold start")
 		if cold == nil || b.ErrorCount() > 0 {
 			continue
 		}
@@ -69,12 +70,12 @@ func (b *Builder) checkStartNeedForm(items []*syntax.Need, k int) bool {
 	name := syntax.Written(need.X)
 	withoutToStart := *need
 	withoutToStart.ToStart = nil
-	if resolve.HasOptions(&withoutToStart) {
+	if inspect.HasOptions(&withoutToStart) {
 		b.Report("E095", need.Span, "A dependency with `to start` cannot have other options.").
 			Help("Write `needs %s to start` by itself. If requests need `%[1]s` too, add a second `needs`.", name)
 		return false
 	}
-	if k > 0 && !resolve.HasOptions(items[k-1]) { // as in `needs a, b to start`
+	if k > 0 && !inspect.HasOptions(items[k-1]) { // as in `needs a, b to start`
 		before := syntax.Written(items[k-1].X)
 		b.Report("E095", need.ToStart.Span, "It is not clear whether `to start` also applies to `%s`.", before).
 			Help("If it does, write `needs %s to start, %s to start`. Otherwise give `%[1]s` a `needs` of its own.",
@@ -171,7 +172,7 @@ func (b *Builder) addColdStart(sym *symbols.Symbol, cold *syntax.ColdStart, stru
 	}
 	timer := model.NewColdStart("cold start of "+sym.FullName, sym.Node, takes, b.Pos(cold.Span))
 	timer.Title = sym.Title()
-	added := b.AddParts(&timer, 1, cold)
+	added := b.parts.AddParts(&timer, 1, cold)
 	for _, part := range parts {
 		if p := &b.Sys.Parts[part]; added.Count > 0 && canWait(part) {
 			p.ColdStarts = append(slices.Clip(p.ColdStarts), added.First)

@@ -16,12 +16,12 @@ import (
 // come back from an outage. A service can declare a `cold start`, the time that operators need to start it without its
 // start dependencies.
 
-// CheckStartups reports the first start dependency that the engines cannot calculate, or that can deadlock. The system
+// SettleStartups reports the first start dependency that the engines cannot calculate, or that can deadlock. The system
 // must be complete and have no other errors.
 //
 // A service passes its start dependencies on to the instances of the services and groups that it runs. If the problem
-// is with such an inherited wait, checkStartups removes the wait, gives a warning instead, and goes on.
-func (b *Builder) CheckStartups() {
+// is with such an inherited wait, SettleStartups removes the wait, gives a warning instead, and goes on.
+func (b *Builder) SettleStartups() {
 	for {
 		problems, waits := b.findStartProblem()
 		if problems == nil {
@@ -137,7 +137,7 @@ func (b *Builder) warnUnplacedInstances() {
 			if n.Kind != model.Leaf || b.Sys.Parts[n.Part].Kind != model.Domain {
 				continue
 			}
-			isInside := func(part int) bool { return b.InDomain(part, n.Part) }
+			isInside := func(part int) bool { return b.parts.InDomain(part, n.Part) }
 			if slices.ContainsFunc(waiting, isInside) {
 				continue
 			}
@@ -161,7 +161,7 @@ func (b *Builder) checkStartedPart(part int) bool {
 	for i := range b.Sys.Stores {
 		store := &b.Sys.Stores[i]
 		// The part holds data if it is one of the store's parts, or is a failure domain around one.
-		holdsData := slices.ContainsFunc(store.Parts, func(holder int) bool { return b.InDomain(holder, part) })
+		holdsData := slices.ContainsFunc(store.Parts, func(holder int) bool { return b.parts.InDomain(holder, part) })
 		if holdsData && b.Sys.Loses(store) {
 			b.ReportAt("E096", at,
 				"Durability cannot be calculated: `%s` holds data that can be lost, and has a start dependency.", p.Template).

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"nines/dsl/internal/inspect"
-	"nines/dsl/internal/resolve"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -13,7 +12,7 @@ import (
 // This file builds the nodes of the dependency graph (see [model.Node]) from the declarations of a model.
 
 // BuildNodes builds the node of every group, service, system and `let`. A declaration with an error keeps its
-// placeholder node. buildNodes then adds domain and start dependencies, and checks the standbys.
+// placeholder node. BuildNodes then adds domain and start dependencies, and checks the standbys.
 //
 // It also gives each target its service hours and its `up at` share, which is the share of requests that must succeed
 // for the target to be up. A system without `up at` gets the default of its file.
@@ -79,7 +78,7 @@ func (b *Builder) buildDeclaration(sym *symbols.Symbol) model.Node {
 	case *syntax.Quorum:
 		n = b.buildQuorum(sym, s)
 		if s.Elect != nil { // the quorum has a leader
-			b.checkFailoverMembers(sym, s.Members, n.Over)
+			b.recordFailoverMembers(sym, s.Members, n.Over)
 		}
 	case *syntax.Vote:
 		n = b.buildGroup(sym, model.Vote, s.Members)
@@ -95,7 +94,7 @@ func (b *Builder) buildDeclaration(sym *symbols.Symbol) model.Node {
 		}
 	case *syntax.Standby:
 		n = b.buildStandby(sym, s)
-		b.checkFailoverMembers(sym, s.Members, nil /* no network */)
+		b.recordFailoverMembers(sym, s.Members, nil /* no network */)
 	case *syntax.Store:
 		n = b.buildStore(sym, s)
 	case *syntax.Cache:
@@ -104,7 +103,7 @@ func (b *Builder) buildDeclaration(sym *symbols.Symbol) model.Node {
 			sym.HitRate = b.EvalProbability(s.Hit, "`hit`")
 		}
 		if s.Before != nil {
-			sym.Origin = b.SingleNode(s.Before)
+			sym.Origin = b.parts.SingleNode(s.Before)
 		}
 	case *syntax.Service:
 		n = b.buildService(sym, s)
@@ -158,7 +157,7 @@ func (b *Builder) resolveCachedNeeds() {
 		if c.cache.Origin != model.None && origin != model.None && b.aliased(origin) != b.aliased(c.cache.Origin) {
 			b.Report("E084", c.need.Via.Span,
 				"Cache `%s` is declared `before %s`, so it cannot be used for `%s`.",
-				c.need.Via.Text, inspect.RefText(c.cache.Decl.(*syntax.Cache).Before), resolve.ExprName(c.need.X)).
+				c.need.Via.Text, inspect.RefText(c.cache.Decl.(*syntax.Cache).Before), inspect.ExprName(c.need.X)).
 				Related(b.DeclaredAt(c.cache)).
 				Help("Remove `via %s`, or declare another cache for this dependency.", c.need.Via.Text)
 		}
@@ -167,9 +166,9 @@ func (b *Builder) resolveCachedNeeds() {
 
 // buildNamed returns the node for the expression of a system or `let`. A plain name becomes a series with one child.
 func (b *Builder) buildNamed(x syntax.Expr) model.Node {
-	x = resolve.Unparen(x)
+	x = inspect.Unparen(x)
 	if ref, named := x.(*syntax.Ref); named {
-		return model.NewNode(model.Series, b.SingleNode(ref))
+		return model.NewNode(model.Series, b.parts.SingleNode(ref))
 	}
 	return b.buildExpression(x)
 }
@@ -195,7 +194,7 @@ func (b *Builder) addDomainNeeds() {
 		for home := range sym.Space.HomeDomains() {
 			failsWithHome := func(node int) bool { return b.failsWithDomain(node, home, handled) }
 			if !slices.ContainsFunc(b.Sys.Nodes[sym.Node].Children, failsWithHome) {
-				leaf := b.Leaf(home, sym.Name)
+				leaf := b.parts.Leaf(home, sym.Name)
 				b.Sys.Nodes[sym.Node].Children = append(b.Sys.Nodes[sym.Node].Children, leaf)
 			}
 		}
@@ -218,12 +217,12 @@ func (b *Builder) failsWithDomain(node, domain int, handled map[int]bool) bool {
 	n := &b.Sys.Nodes[node]
 	switch {
 	case n.Kind == model.Leaf:
-		return b.InDomain(n.Part, domain)
+		return b.parts.InDomain(n.Part, domain)
 	case n.Kind == model.Service:
 		return handled[node] && slices.Contains(slices.Collect(b.NodeNamespaces[node].HomeDomains()), domain)
 	case n.Kind.IsGroup():
 		for _, member := range n.Children {
-			if member == model.None || !b.InDomain(b.Sys.Nodes[member].Part, domain) {
+			if member == model.None || !b.parts.InDomain(b.Sys.Nodes[member].Part, domain) {
 				return false
 			}
 		}
@@ -241,14 +240,6 @@ func (b *Builder) upAtOf(node int) float64 {
 		}
 	}
 	return 0
-}
-
-// PosOf returns the position of a setting, or the zero position if it is nil.
-func (b *Builder) PosOf(setting syntax.Node) model.Pos {
-	if setting == nil {
-		return model.Pos{}
-	}
-	return b.Pos(setting.Extent())
 }
 
 // addAlwaysUp adds a node that is always up, an empty series, and returns its index.

@@ -200,7 +200,7 @@ func (b *Builder) addStaticCommonCause(s shock, declared map[int]model.Part) {
 	joint := model.NewStaticPart(s.name, model.Prob{P: up + independent*down, Q: common * down})
 	joint.Kind = model.CommonCause
 	joint.Pos = b.Pos(s.at.Extent())
-	cause := b.AddParts(&joint, 1, s.at)
+	cause := b.parts.AddParts(&joint, 1, s.at)
 	for _, part := range s.parts {
 		// The Causes of a part take it down.
 		b.Sys.Parts[part].Causes = append(b.Sys.Parts[part].Causes, cause.First)

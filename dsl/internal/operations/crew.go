@@ -23,7 +23,7 @@ func (b *Builder) ReadCrews() {
 	for sym, c := range symbols.DeclaredAs[*syntax.Crew](b.Scope) {
 		var listed []crewTask
 		for _, ref := range c.Repairs {
-			listed = append(listed, crewTask{parts: b.PartsOf(ref), at: ref})
+			listed = append(listed, crewTask{parts: b.nodes.PartsOf(ref), at: ref})
 		}
 		tasks[sym] = append(listed, tasks[sym]...)
 	}
@@ -126,7 +126,7 @@ func (b *Builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 	}
 	var shift *model.Shift
 	if c.Shift != nil {
-		if hours := b.ReadHours(c.Shift.Hours); hours != nil {
+		if hours := b.EvalHours(c.Shift.Hours); hours != nil {
 			rewrite.WarnWholeDays(b.Reporter, c.Shift.Hours)
 			shift = &model.Shift{Hours: hours, OnCall: c.Shift.Word == "oncall"}
 		}

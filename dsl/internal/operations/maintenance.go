@@ -169,7 +169,7 @@ func (b *Builder) readMaintenance(sym *symbols.Symbol, s *syntax.Maintenance) {
 	}
 	b.addMaintenance(&m, workTime, s)
 	if s.Drops != nil { // a stopped instance still gets requests for a while
-		b.AddMaintenanceDrops(&m, s)
+		b.nodes.AddMaintenanceDrops(&m, s)
 	}
 }
 
@@ -180,7 +180,7 @@ func (b *Builder) readSchedule(sym *symbols.Symbol, s *syntax.Maintenance) model
 	if _, isWeekday := b.weekdayOf(every); isWeekday { // `every sat` has a period of one week
 		every = &syntax.Number{Span: every.Extent(), Text: "1w"}
 	}
-	dates := b.ReadPeriod(every, s.From)
+	dates := b.parts.ReadPeriod(every, s.From)
 	period := b.alignToWeeks(s, dates.Every)
 	return model.Maintenance{
 		Name:  sym.FullName,
@@ -231,7 +231,7 @@ func (b *Builder) checkCanWait(parts []int, s *syntax.Maintenance) bool {
 			if p := &b.Sys.Parts[part]; lower.LacksRepairTime(p) {
 				b.Report("E066", s.Span,
 					"This maintenance waits until `%s` is up, so nines needs to know how long its outages last.", p.Name).
-					Help("%s If the maintenance does not wait, add `anyway` to it.", b.RepairTimeHelp(part))
+					Help("%s If the maintenance does not wait, add `anyway` to it.", b.nodes.RepairTimeHelp(part))
 				return false
 			}
 		}
@@ -308,7 +308,7 @@ func (b *Builder) addMaintenance(m *model.Maintenance, workTime dist.Law, s synt
 		slot.Template = m.Name
 		slot.Owner = b.Sys.Parts[part].Owner
 		slot.Pos = m.Pos
-		added := b.AddParts(&slot, 1, s)
+		added := b.parts.AddParts(&slot, 1, s)
 		if added.Count == 0 {
 			return
 		}
@@ -322,11 +322,11 @@ func (b *Builder) addMaintenance(m *model.Maintenance, workTime dist.Law, s synt
 
 // takeoutModeOf returns the mode of the maintenance s:
 //
-//   - With the option `rolling`, it is always takeRolling.
-//   - A separate `maintenance` statement has takeInstances.
-//   - A clause inside a service or group has takeWhole, unless it says `N at a time`.
-//   - With `N at a time`, the clause normally counts instances, and has takeRolling. But if the service is copied, as
-//     in `shop x 2`, the clause counts whole copies, and has takeWhole.
+//   - With the option `rolling`, it is always TakeRolling.
+//   - A separate `maintenance` statement has TakeInstances.
+//   - A clause inside a service or group has TakeWhole, unless it says `N at a time`.
+//   - With `N at a time`, the clause normally counts instances, and has TakeRolling. But if the service is copied, as
+//     in `shop x 2`, the clause counts whole copies, and has TakeWhole.
 //
 // In the last case, takeoutModeOf adds a note if each copy has several instances.
 func (b *Builder) takeoutModeOf(s *syntax.Maintenance) nodes.TakeoutMode {
@@ -347,7 +347,7 @@ func (b *Builder) takeoutModeOf(s *syntax.Maintenance) nodes.TakeoutMode {
 	if len(all) < 2 {
 		return nodes.TakeRolling
 	}
-	if len(b.TurnsOf(all[0], nodes.TakeRolling)) > 1 {
+	if len(b.nodes.TurnsOf(all[0], nodes.TakeRolling)) > 1 {
 		b.Report("N315", s.Together.Span,
 			"The maintenance takes down whole copies of `%s`: "+
 				"`at a time` counts its %d copies, not their instances.", all[0].Name.Text, len(all)).
@@ -358,28 +358,30 @@ func (b *Builder) takeoutModeOf(s *syntax.Maintenance) nodes.TakeoutMode {
 
 // takenOut returns the parts that a maintenance in the mode how takes out for ref.
 //
-// For a service or group, these are its instances (see turnsOf). A service that is taken out whole is represented by
-// a single part, which takenOut may add to the system. For a component or domain, the result is partsOf(ref).
+// For a service or group, these are its instances (see TurnsOf). A service that is taken out whole is represented by
+// a single part, which takenOut may add to the system. For a component or domain, the result is PartsOf(ref).
 //
-// In the mode takeInstances, a standby of services is replaced by its members first.
+// In the mode TakeInstances, a standby of services is replaced by its members first.
 func (b *Builder) takenOut(ref *syntax.Ref, how nodes.TakeoutMode) []int {
 	errorsBefore := b.ErrorCount()
 	r := b.Resolve(ref)
-	// Components, domains and invalid references are left to partsOf.
+	// Components, domains and invalid references are left to PartsOf.
 	if b.ErrorCount() > errorsBefore || r == nil || r.NamesParts() {
-		return b.PartsOf(ref)
+		return b.nodes.PartsOf(ref)
 	}
 	// A system or `let` only names an expression, and has no instances.
-	isExpression := func(sym *symbols.Symbol) bool { return sym.Kind == symbols.SystemKind || sym.Kind == symbols.LetKind }
+	isExpression := func(sym *symbols.Symbol) bool {
+		return sym.Kind == symbols.SystemKind || sym.Kind == symbols.LetKind
+	}
 	takesGroupMembers := r.Symbol.Kind != symbols.ServiceKind && how == nodes.TakeInstances
 	isStandbyOfServices := takesGroupMembers && r.Symbol.StackedMembers != nil
 	var entries []nodes.ListEntry
 	switch {
 	case isStandbyOfServices:
 		// Proceed as if the maintenance had listed these services instead of the standby.
-		entries = b.ListEntries(r.All, ref)
+		entries = b.nodes.ListEntries(r.All, ref)
 	case takesGroupMembers || isExpression(r.Symbol):
-		return b.PartsOf(ref) // for a group, it finds the members
+		return b.nodes.PartsOf(ref) // for a group, it finds the members
 	default:
 		for _, sym := range r.All { // every copy of the service or group
 			entries = append(entries, nodes.ListEntry{Whole: sym})
@@ -395,14 +397,14 @@ func (b *Builder) takenOut(ref *syntax.Ref, how nodes.TakeoutMode) []int {
 			continue
 		}
 		if isExpression(sym) {
-			b.ReportNoParts(ref, r.Symbol, sym)
+			b.nodes.ReportNoParts(ref, r.Symbol, sym)
 			return nil
 		}
-		for _, turn := range b.TurnsOf(sym, how) {
+		for _, turn := range b.nodes.TurnsOf(sym, how) {
 			if turn.Whole == nil {
 				taken = append(taken, turn.Part)
 			} else {
-				taken = append(taken, b.WholePart(turn.Whole, ref))
+				taken = append(taken, b.nodes.WholePart(turn.Whole, ref))
 			}
 		}
 	}
@@ -500,12 +502,12 @@ func (b *Builder) dependsOnWeek(s *syntax.Maintenance) bool {
 			}
 		}
 	}
-	for _, hours := range b.ServiceHours {
+	for _, hours := range b.nodes.ServiceHours {
 		if hours != nil {
 			return true
 		}
 	}
-	return len(b.Traffic.Weekly) > 0 || b.hasWeeklyWindow()
+	return len(b.nodes.Traffic.Weekly) > 0 || b.hasWeeklyWindow()
 }
 
 // hasWeeklyWindow reports whether some maintenance always starts on the same day of the week or at the same time of day.
@@ -515,7 +517,8 @@ func (b *Builder) hasWeeklyWindow() bool {
 		if s.Every == nil || !b.isDated(s) {
 			continue
 		}
-		if _, onWeekday := b.weekdayOf(s.Every); onWeekday || !isMonthly(b.EvalPositive(s.Every, "`every`", units.DurationDim)) {
+		_, onWeekday := b.weekdayOf(s.Every)
+		if onWeekday || !isMonthly(b.EvalPositive(s.Every, "`every`", units.DurationDim)) {
 			return true
 		}
 	}

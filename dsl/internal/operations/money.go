@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/resolve"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/internal/units"
@@ -56,7 +57,7 @@ func (b *Builder) collectCosts() (money *model.Money, downtimeCosts map[int]floa
 			if costs := b.costsClause(d.Clauses); costs != nil {
 				b.addRunningCost(money, costs.Rate, 1)
 			}
-			if c := resolve.LastOfType[*syntax.DowntimeCosts](d.Clauses); c != nil {
+			if c := inspect.LastOfType[*syntax.DowntimeCosts](d.Clauses); c != nil {
 				downtimeCosts[sym.Node] = b.readPrice(c.Rate)
 			}
 		case *syntax.System:

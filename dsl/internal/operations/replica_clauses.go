@@ -83,7 +83,7 @@ func (b *Builder) commonCauseSets(sym *symbols.Symbol, c *syntax.CommonCause) []
 		return nil
 	}
 	if sym.Replicas == nil {
-		return []namedParts{{name: sym.FullName, parts: b.PartsOf(sym.Name.Ref())}}
+		return []namedParts{{name: sym.FullName, parts: b.nodes.PartsOf(sym.Name.Ref())}}
 	}
 	b.Report(SeparateRepairsCode, c.Span,
 		"A `common cause` takes down all replicas of `%s` at once, but each is repaired separately.", sym.Name.Text).
@@ -139,9 +139,12 @@ func (b *Builder) instanceSets(sym *symbols.Symbol) []namedParts {
 		switch {
 		case ref == nil:
 		case isMembers && b.CreatesReplicas[m]:
-			sets = append(sets, namedParts{name: sym.FullName + "." + inspect.LastName(ref), parts: b.ReplicasOf(m)})
+			sets = append(sets, namedParts{
+				name:  sym.FullName + "." + inspect.LastName(ref),
+				parts: b.nodes.ReplicasOf(m),
+			})
 		case isRun || strings.HasPrefix(ref.Path[0].Text, sym.Name.Text+"."): // the copier names its domains so
-			sets = append(sets, namedParts{name: inspect.RefText(ref), parts: b.PartsOf(ref)})
+			sets = append(sets, namedParts{name: inspect.RefText(ref), parts: b.nodes.PartsOf(ref)})
 		}
 	}
 	for _, clause := range sym.Clauses() {
@@ -193,7 +196,10 @@ func (b *Builder) readCrewClauses() (tasks map[*symbols.Symbol][]crewTask, unnam
 			case c.Crew == nil:
 				name := &syntax.Name{Span: c.Span, Text: "crew of " + sym.FullName}
 				crew = &symbols.Symbol{Kind: symbols.CrewKind, Name: name, FullName: name.Text}
-				unnamed = append(unnamed, unnamedCrew{sym: crew, size: b.EvalWholeNumber(c.Size, "The crew size", 1, resolve.MaxParts)})
+				unnamed = append(unnamed, unnamedCrew{
+					sym:  crew,
+					size: b.EvalWholeNumber(c.Size, "The crew size", 1, resolve.MaxParts),
+				})
 				tasks[crew] = []crewTask{task}
 			case crew != nil && crew.Kind == symbols.CrewKind:
 				b.MarkUsed(c.Crew)
@@ -212,7 +218,7 @@ func (b *Builder) readCrewClauses() (tasks map[*symbols.Symbol][]crewTask, unnam
 // components that the copies share.
 func (b *Builder) crewTaskOf(sym *symbols.Symbol, c *syntax.RepairedBy) crewTask {
 	if sym.Kind != symbols.ServiceKind {
-		return crewTask{parts: b.PartsOf(sym.Name.Ref()), at: sym.Name}
+		return crewTask{parts: b.nodes.PartsOf(sym.Name.Ref()), at: sym.Name}
 	}
 	task := crewTask{at: sym.Name}
 	for _, set := range b.instanceSets(sym) {
@@ -233,9 +239,9 @@ func (b *Builder) crewTaskOf(sym *symbols.Symbol, c *syntax.RepairedBy) crewTask
 			case !ok || d.Kind != "component":
 			case c.Crew == nil && isSharedByCopies(b.Here.Lookup(ref.Path[0].Text), sym):
 			case len(ref.Path) > 1:
-				task.remote = append(task.remote, b.PartsOf(ref)...)
+				task.remote = append(task.remote, b.nodes.PartsOf(ref)...)
 			default:
-				task.parts = append(task.parts, b.PartsOf(ref)...)
+				task.parts = append(task.parts, b.nodes.PartsOf(ref)...)
 			}
 		})
 	}

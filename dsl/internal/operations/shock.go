@@ -13,7 +13,7 @@ import (
 )
 
 // A shock holds a statement that makes parts fail together, which is either a `shock` or a `common cause`. The builder
-// reads all these statements before applyShocks changes any part.
+// reads all these statements before ApplyShocks changes any part.
 type shock struct {
 	at            syntax.Node
 	isCommonCause bool // it is a common cause
@@ -47,7 +47,7 @@ func (b *Builder) distinctParts(refs []*syntax.Ref) []int {
 	}
 	var parts []int
 	for _, ref := range refs {
-		for _, part := range b.PartsOf(ref) {
+		for _, part := range b.nodes.PartsOf(ref) {
 			if !b.inList[part] {
 				parts = append(parts, part)
 			}
@@ -101,13 +101,13 @@ func (b *Builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, amon
 		b.reportUnlikeParts(c, share, one, other)
 		return
 	}
-	standbyMember := slices.IndexFunc(parts, func(part int) bool { return b.FailoverGroups[part] != nil })
+	standbyMember := slices.IndexFunc(parts, func(part int) bool { return b.nodes.FailoverGroups[part] != nil })
 	// For a standby member, a static availability is the probability that it starts.
 	if first.Static != nil && standbyMember >= 0 {
 		b.Report("E066", c.Span,
 			"For a `common cause` in a standby, nines needs to know how long an outage of `%s` lasts.",
 			b.Sys.Parts[parts[standbyMember]].Name).
-			Help("%s", b.RepairTimeHelp(parts[standbyMember]))
+			Help("%s", b.nodes.RepairTimeHelp(parts[standbyMember]))
 		return
 	}
 	if first.Static == nil && len(first.Modes) == 0 {
@@ -160,7 +160,7 @@ func (b *Builder) ReadShock(s *syntax.Shock) {
 		name:      listText(s.Hits),
 		parts:     b.distinctParts(s.Hits),
 		hitChance: model.Prob{P: 1},
-		every:     b.TimeToFailure(s.Every, s.At),
+		every:     b.parts.TimeToFailure(s.Every, s.At),
 		repair:    b.EvalTime(s.Repair, "`repair`", eval.NonZero),
 	}
 	if s.Each != nil {
@@ -174,7 +174,7 @@ func (b *Builder) ReadShock(s *syntax.Shock) {
 			b.Report("E066", s.Span,
 				"To add a `shock` to the other outages of `%s`, nines needs to know how long those last.",
 				b.Sys.Parts[part].Name).
-				Help("%s", b.RepairTimeHelp(part))
+				Help("%s", b.nodes.RepairTimeHelp(part))
 			return
 		}
 	}

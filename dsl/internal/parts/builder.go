@@ -1,4 +1,5 @@
-// Package parts creates the things that fail, and places them in failure domains and networks.
+// Package parts creates the things that fail: components, failure domains, replicas and network links. It reads their
+// failure modes, places them in domains, and gives each a leaf node on request. Package nodes combines these leaves.
 package parts
 
 import (
@@ -6,7 +7,8 @@ import (
 	"nines/dsl/internal/symbols"
 )
 
-// A Builder holds the state of this stage for one load.
+// A Builder records which replicas, leaves, networks and detectors the declarations have become, and which capacities
+// are percentages.
 type Builder struct {
 	*resolve.Resolver
 
@@ -14,11 +16,11 @@ type Builder struct {
 	hasPlacementError bool                             // some part has an invalid failure domain
 	leafOfPart        []int                            // by part: its leaf node, or model.None
 	Networks          map[*symbols.Symbol]*Network
-	detectors         map[*symbols.Symbol]int     // by detector: its index in sys.Detectors
+	detectors         map[*symbols.Symbol]int     // by detector: its index in Sys.Detectors
 	CapacityShares    map[string][]*CapacityShare // by declared name, which may occur in several domains
 }
 
-// New returns a Builder that builds on the stage below it.
+// New returns a Builder that adds parts to the system of r.
 func New(r *resolve.Resolver) *Builder {
 	return &Builder{
 		Resolver:       r,

@@ -26,7 +26,7 @@ func (b *Builder) IsPercentage(q syntax.Quantity) bool {
 }
 
 // ReadCapacityShare returns the percentage capacity among the clauses of the named component or service, and records it
-// in b.capacityShares. It returns nil if there is none.
+// in b.CapacityShares. It returns nil if there is none.
 func (b *Builder) ReadCapacityShare(name string, clauses []syntax.Clause) *CapacityShare {
 	given := syntax.OfType[*syntax.Capacity](clauses)
 	if len(given) == 0 {
@@ -53,7 +53,7 @@ func (b *Builder) ReadCapacityShare(name string, clauses []syntax.Clause) *Capac
 }
 
 // ReadCapacity returns the `capacity` among the clauses of s in requests per second, or 0 if there is none. A
-// percentage capacity is recorded in b.capacityShares instead, and also gives 0. It reports a `capacity`
+// percentage capacity is recorded in b.CapacityShares instead, and also gives 0. It reports a `capacity`
 // on a failure domain.
 func (b *Builder) ReadCapacity(s Subject, clauses []syntax.Clause) float64 {
 	given := syntax.OfType[*syntax.Capacity](clauses)

@@ -11,7 +11,7 @@ import (
 
 // This file turns the declarations of components and failure domains into the parts of a [model.System].
 
-// AddParts adds count copies of part to the system and returns their range. If that would exceed maxParts, it reports
+// AddParts adds count copies of part to the system and returns their range. If that would exceed MaxParts, it reports
 // an error at the given syntax node and returns an empty range.
 func (b *Builder) AddParts(part *model.Part, count int, at syntax.Node) symbols.PartRange {
 	first := len(b.Sys.Parts)
@@ -27,7 +27,7 @@ func (b *Builder) AddParts(part *model.Part, count int, at syntax.Node) symbols.
 }
 
 // MakeParts creates the parts of all declared components and domains, and places them in their failure domains.
-// A component that is only a template for replicas, as in `pod x 3`, gets no parts here; see makeReplicas.
+// A component that is only a template for replicas, as in `pod x 3`, gets no parts here; see MakeReplicas.
 func (b *Builder) MakeParts() {
 	for sym := range b.AllSymbols() {
 		b.makeDeclaredParts(sym)
@@ -36,8 +36,8 @@ func (b *Builder) MakeParts() {
 		b.readPlace(sym)
 	}
 	b.applyComponentNeeds() // a component goes down with the components that it `needs`
-	b.checkNesting()
-	b.checkNeeds()
+	b.removeInvalidNesting()
+	b.removeInvalidNeeds()
 	for sym := range b.AllSymbols() {
 		b.placeParts(sym)
 	}
@@ -56,12 +56,12 @@ func (b *Builder) placeParts(sym *symbols.Symbol) {
 		} else {
 			part.Place = sym.Space.HomeDomain() // the domain around the declaration, if any
 		}
-		b.addCauses(sym, part, i)
+		addCauses(sym, part, i)
 	}
 }
 
 // makeDeclaredParts creates the parts for a component, a domain, or a `use` statement with an array size. It ignores
-// other symbols. It sets sym.prototype and, unless sym is a template, adds the parts to the system. It marks sym as
+// other symbols. It sets sym.Prototype and, unless sym is a template, adds the parts to the system. It marks sym as
 // invalid if its size is invalid or too large.
 func (b *Builder) makeDeclaredParts(sym *symbols.Symbol) {
 	switch c := sym.Decl.(type) {
@@ -101,7 +101,7 @@ func (b *Builder) readComponent(sym *symbols.Symbol, c *syntax.Component) *model
 	return part
 }
 
-// instantiate names prototype after sym and stores it in sym.prototype. Unless sym is a template, it adds a copy to the
+// instantiate names prototype after sym and stores it in sym.Prototype. Unless sym is a template, it adds a copy to the
 // system for each member of sym. size is the declared array size, or nil. After an error, it marks sym as invalid.
 func (b *Builder) instantiate(sym *symbols.Symbol, prototype *model.Part, size syntax.Count) {
 	prototype.Name = sym.FullName
@@ -112,7 +112,7 @@ func (b *Builder) instantiate(sym *symbols.Symbol, prototype *model.Part, size s
 	}
 	sym.Prototype = prototype
 
-	count := b.ResolveArraySize(sym, size)
+	count := b.ArraySize(sym, size)
 	if count == 0 {
 		sym.Valid = false
 		return
@@ -132,7 +132,7 @@ func (b *Builder) instantiate(sym *symbols.Symbol, prototype *model.Part, size s
 	}
 }
 
-// readPlace sets sym.place from the `in` clause of a component, domain or used file, if it has one. It reports a single
+// readPlace sets sym.Place from the `in` clause of a component, domain or used file, if it has one. It reports a single
 // component that is placed in a whole array, and adds a note if an array of domains is spread unevenly.
 func (b *Builder) readPlace(sym *symbols.Symbol) {
 	var ref *syntax.Ref
@@ -160,14 +160,14 @@ func (b *Builder) readPlace(sym *symbols.Symbol) {
 	}
 }
 
-// checkNesting reports domains that are inside themselves or nested too deeply. It removes their places, so that later
-// passes can follow the chain of enclosing domains safely.
-func (b *Builder) checkNesting() {
+// removeInvalidNesting reports domains that are inside themselves or nested too deeply. It removes their places, so
+// that later passes can follow the chain of enclosing domains safely.
+func (b *Builder) removeInvalidNesting() {
 	for sym := range b.AllSymbols() {
 		path := domainChain(sym) // sym and its enclosing domains; it stops if it gets back to sym
 		if len(path) > 1 && path[len(path)-1] == sym {
 			b.Report("E045", sym.Name.Span,
-				"Domain `%s` is inside itself: %s.", sym.Name.Text, eval.JoinNames(path, " in ")).
+				"Domain `%s` is inside itself: %s.", sym.Name.Text, symbols.JoinNames(path, " in ")).
 				Help("Remove `in` from the outermost of these domains.")
 			sym.Place = nil
 		}
@@ -191,7 +191,7 @@ func (b *Builder) checkNesting() {
 }
 
 // ReadLatency evaluates the `answers in` clause of the component or service sym, if it has one. It stores that
-// latency distribution in b.sys.Answers under the full name of sym.
+// latency distribution in b.Sys.Answers under the full name of sym.
 func (b *Builder) ReadLatency(sym *symbols.Symbol) {
 	c := resolve.AtMostOne[*syntax.AnswersIn](b.Resolver, sym, "answers in")
 	if c == nil {

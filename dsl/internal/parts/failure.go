@@ -389,24 +389,13 @@ func (b *Builder) failsToStart(s Subject, f *syntax.Fails) model.Mode {
 	return m
 }
 
-// ReadHours returns the hours of the week that h selects. It returns nil if h is nil, invalid or covers the whole week.
-func (b *Builder) ReadHours(h *syntax.Hours) *model.Hours {
-	if h != nil {
-		h = b.EvalHours(h)
-	}
-	if h == nil || h.Week.Share() == 1 { // Share is the fraction of the week that is covered
-		return nil
-	}
-	return &h.Week
-}
-
 // readShift returns the hours in which a failure is repaired, or nil if repairs happen at any time. It reports an error
 // if the failure has such hours but no repair time.
 func (b *Builder) readShift(f *syntax.Fails) *model.Shift {
 	if f.Shift == nil {
 		return nil
 	}
-	hours := b.ReadHours(f.Shift.Hours)
+	hours := b.EvalHours(f.Shift.Hours)
 	switch {
 	case hours == nil:
 		return nil

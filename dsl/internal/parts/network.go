@@ -6,7 +6,6 @@ import (
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/eval"
 	"nines/dsl/internal/inspect"
-	"nines/dsl/internal/resolve"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/internal/units"
 	"nines/dsl/syntax"
@@ -45,15 +44,15 @@ func (b *Builder) FindNetwork(name *syntax.Name) (*symbols.Symbol, *Network) {
 }
 
 // ReadNetworks adds each network to the system with its delay, loss and timing model. Nodes and links are added later,
-// by readTopology. It reports an error if a synchronous network can lose a message or exceed its delay bound.
+// by ReadTopology. It reports an error if a synchronous network can lose a message or exceed its delay bound.
 func (b *Builder) ReadNetworks() {
 	for sym, s := range symbols.DeclaredAs[*syntax.Network](b.Scope) {
 		n := model.Network{Name: sym.FullName, Loss: model.ProbOf(0), Pos: b.Pos(sym.Name.Span)}
 		errorsBefore := b.ErrorCount()
-		if delay := resolve.LastOfType[*syntax.Delay](s.Clauses); delay != nil {
+		if delay := inspect.LastOfType[*syntax.Delay](s.Clauses); delay != nil {
 			n.Delay = b.EvalTime(delay.Law, "`delay`", eval.ZeroAllowed)
 		}
-		if loss := resolve.LastOfType[*syntax.Loss](s.Clauses); loss != nil {
+		if loss := inspect.LastOfType[*syntax.Loss](s.Clauses); loss != nil {
 			n.Loss = b.EvalProbability(loss.Share, "`loss`")
 		}
 		var timing *syntax.Timing

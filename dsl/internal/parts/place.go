@@ -13,7 +13,7 @@ import (
 )
 
 // This file places components in failure domains. A component is in the domain after its `in`, or else in the first
-// domain that it `needs`. It also goes down with the other domains that it needs, which are kept in symbol.extraPlaces,
+// domain that it `needs`. It also goes down with the other domains that it needs, which are kept in Symbol.ExtraPlaces,
 // and with the domain that it is declared in.
 
 // reportIfUnknownDomain reports an error and returns true if ref is a plain name that is not declared. The message
@@ -90,12 +90,12 @@ func (b *Builder) resolveSpread(s *syntax.Spread) *symbols.Place {
 }
 
 // applyComponentNeeds records the failure domains that each component `needs`. The first becomes the component's place,
-// if it has none yet. The others go into its extraPlaces. It reports a need that is not a plain name or has options.
+// if it has none yet. The others go into its ExtraPlaces. It reports a need that is not a plain name or has options.
 func (b *Builder) applyComponentNeeds() {
 	for sym, d := range symbols.DeclaredAs[*syntax.Component](b.Scope) {
-		for _, need := range resolve.NeedsOf(d) {
+		for _, need := range inspect.NeedsOf(d) {
 			ref, ok := need.X.(*syntax.Ref)
-			if !ok || resolve.HasOptions(need) {
+			if !ok || inspect.HasOptions(need) {
 				b.Report("E046", need.Span,
 					"A component's `needs` can only list components and domains by name, without options.").
 					Help("Move this dependency to the service that uses `%s`.", sym.Name.Text)
@@ -115,9 +115,9 @@ func (b *Builder) applyComponentNeeds() {
 	}
 }
 
-// addCauses makes part go down with the failure domains in sym.extraPlaces, by adding them to part.Causes. part is the
+// addCauses makes part go down with the failure domains in sym.ExtraPlaces, by adding them to part.Causes. part is the
 // i-th replica of sym. If sym needs an array of domains, its replicas are assigned to those domains round-robin.
-func (b *Builder) addCauses(sym *symbols.Symbol, part *model.Part, i int) {
+func addCauses(sym *symbols.Symbol, part *model.Part, i int) {
 	for _, p := range sym.ExtraPlaces {
 		part.Causes = append(slices.Clip(part.Causes), p.At(i))
 	}
@@ -127,7 +127,7 @@ func (b *Builder) addCauses(sym *symbols.Symbol, part *model.Part, i int) {
 // hasOwnPlace is true if the replicas have their own `in`, as in `pod x 3 in zone`.
 func (b *Builder) addReplicaCauses(template *symbols.Symbol, part *model.Part, i int, hasOwnPlace bool) {
 	if !hasOwnPlace || !template.PlacedByNeeds {
-		b.addCauses(template, part, i)
+		addCauses(template, part, i)
 		return
 	}
 	// The template got its place from `needs`, and the replica's `in` has replaced that place. The replica must still
@@ -142,9 +142,9 @@ func (b *Builder) addReplicaCauses(template *symbols.Symbol, part *model.Part, i
 // maxDomainPaths limits the paths from a component to the outermost domains, because the engines follow each path.
 const maxDomainPaths = 1000
 
-// checkNeeds reports components and domains whose `needs` form a cycle or branch into more than maxDomainPaths paths.
-// It removes those needs.
-func (b *Builder) checkNeeds() {
+// removeInvalidNeeds reports components and domains whose `needs` form a cycle or branch into more than maxDomainPaths
+// paths. It removes those needs.
+func (b *Builder) removeInvalidNeeds() {
 	paths := map[*symbols.Symbol]int{}
 	for sym := range b.AllSymbols() {
 		if sym.ExtraPlaces != nil {

@@ -25,11 +25,16 @@ type ReplicaKey struct {
 
 // MakeReplicas creates the parts for every `P x n` in the model, and places them round-robin in their failure domains.
 func (b *Builder) MakeReplicas() {
-	// b.replications lists all entries of one owner together.
+	// b.Replications lists all entries of one owner together.
 	var maker *replicaMaker
 	for _, r := range b.Replications {
 		if maker == nil || maker.owner != r.Owner {
-			maker = &replicaMaker{builder: b, owner: r.Owner, made: map[*symbols.Symbol]int{}, singles: map[int]*symbols.Symbol{}}
+			maker = &replicaMaker{
+				builder: b,
+				owner:   r.Owner,
+				made:    map[*symbols.Symbol]int{},
+				singles: map[int]*symbols.Symbol{},
+			}
 		}
 		b.Here = r.Owner.Space // look up names where the owner is declared
 		maker.addReplicas(r.Members)
@@ -46,7 +51,7 @@ type replicaMaker struct {
 }
 
 // addReplicas creates and places the parts for m, a `P x n` in the declaration of the owner. It records them in
-// replicaParts, and in the symbols of the owner and the template.
+// ReplicaParts, and in the symbols of the owner and the template.
 func (r *replicaMaker) addReplicas(m *syntax.Members) {
 	owner := r.owner
 	errorsBefore := r.builder.ErrorCount()

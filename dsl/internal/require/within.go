@@ -1,6 +1,7 @@
 package require
 
 import (
+	"fmt"
 	"strings"
 
 	"nines/dsl/internal/diag"
@@ -16,7 +17,7 @@ import (
 var defaultShareInTime = model.Prob{P: 0.95, Q: 0.05}
 
 // readWithin fills in the measure, the time limit and the required share of q from r, and names its result.
-func (b *Reader) readWithin(q *model.Requirement, r *syntax.Require) {
+func readWithin(b *nodes.Builder, q *model.Requirement, r *syntax.Require) {
 	w := r.Within
 	b.MarkUsed(w)
 	errorsBefore := b.ErrorCount()
@@ -25,7 +26,7 @@ func (b *Reader) readWithin(q *model.Requirement, r *syntax.Require) {
 	q.AtLeast = true
 	q.Bound = defaultShareInTime
 	if w.Share != nil {
-		q.Bound = b.readShareInTime(w.Share)
+		q.Bound = readShareInTime(b, w.Share)
 	}
 	if b.ErrorCount() > errorsBefore || q.Within == 0 {
 		return
@@ -40,9 +41,9 @@ func (b *Reader) readWithin(q *model.Requirement, r *syntax.Require) {
 }
 
 // readShareInTime returns the share after `with`. It reports a share of 0% or 100%.
-func (b *Reader) readShareInTime(with syntax.Quantity) model.Prob {
+func readShareInTime(b *nodes.Builder, with syntax.Quantity) model.Prob {
 	share := b.EvalProbability(with, "`with`")
-	if nodes.IsZeroOrOne(share) {
+	if isZeroOrOne(share) {
 		b.Report("E063", with.Extent(), "`with` must be above 0%% and below 100%%.").
 			Help("Remove `with` to require 95%%, or use a share such as `with 99.9%%`.")
 	}
@@ -53,4 +54,32 @@ func (b *Reader) readShareInTime(with syntax.Quantity) model.Prob {
 func lostText(s *syntax.Survives) string {
 	text := strings.Join(strings.Fields(syntax.Text(&syntax.Require{Survives: s})), " ")
 	return strings.TrimPrefix(text, "require survives ")
+}
+
+// latencyOf returns the latency of the target of q, which is written as r. It returns nil after an error.
+func latencyOf(b *nodes.Builder, q *model.Requirement, r *syntax.Require) *model.Latency {
+	if !b.Latency.HasNodes() { // the model has errors
+		b.FailWithoutMessage()
+		return nil
+	}
+	steps, refusal := b.Latency.Steps(q, func(name string) string { return writtenLatency(b, name) })
+	if refusal != nil {
+		name := b.Sys.Targets[q.Target].Name
+		d := b.Report("E098", r.Within.Span, "The latency of `%s` cannot be calculated: %s.", name, refusal.Cause).
+			Help("%s", refusal.Help)
+		if refusal.At != (model.Pos{}) {
+			d.Related(refusal.At, "this is the cause")
+		}
+	}
+	return steps
+}
+
+// writtenLatency returns a space and the `answers in` of a declaration in parentheses, or "" if it has none.
+func writtenLatency(b *nodes.Builder, name string) string {
+	for sym := range b.AllSymbols() {
+		if clauses := syntax.OfType[*syntax.AnswersIn](sym.Clauses()); sym.FullName == name && len(clauses) > 0 {
+			return fmt.Sprintf(" (`%s`)", syntax.Written(clauses[0]))
+		}
+	}
+	return ""
 }

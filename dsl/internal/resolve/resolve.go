@@ -13,7 +13,7 @@ import (
 // A Referent is the result of resolving a reference. It has either parts (things that can fail) or nodes (vertices of
 // the dependency graph), never both.
 type Referent struct {
-	Symbol     *symbols.Symbol     // the first symbol in all
+	Symbol     *symbols.Symbol     // the first symbol in All
 	All        []*symbols.Symbol   // the named symbols; `region.db` has one for each region
 	PartRanges []symbols.PartRange // the parts, for components and domains
 	Nodes      []int               // the nodes, for groups, services, systems and stores
@@ -43,8 +43,8 @@ func (r *Referent) Count() int {
 //   - any of these inside a domain or used file, such as `region[1].shop`
 //
 // If the path passes through an array of domains without an index, the result covers all these domains in order.
-func (b *Resolver) Resolve(ref *syntax.Ref) *Referent {
-	w := b.WalkPath(ref)
+func (r *Resolver) Resolve(ref *syntax.Ref) *Referent {
+	w := r.WalkPath(ref)
 	if w == nil {
 		return nil
 	}
@@ -54,51 +54,52 @@ func (b *Resolver) Resolve(ref *syntax.Ref) *Referent {
 		if namesReplica := len(w.Rest) > 1; namesReplica { // as in `region.web.pod[2]`; the walk stopped at web
 			beforeLast += w.Found[0].Name.Text + "."
 		}
-		b.reportAmbiguousIndex(last, beforeLast)
+		r.reportAmbiguousIndex(last, beforeLast)
 		return nil
 	}
-	if template := w.Found[0]; template.IsTemplate() && len(w.Rest) < len(ref.Path) && !b.HasErrors() {
+	if template := w.Found[0]; template.IsTemplate() && len(w.Rest) < len(ref.Path) && !r.HasErrors() {
 		// `zone[2].vm x 3` leaves the other zones without a vm, and `zone.vm x 3` gives no zone its own.
 		isTooNarrow := len(w.Found) < template.StandsFor
 		w.Found = slices.DeleteFunc(w.Found, func(sym *symbols.Symbol) bool { return sym.Replicas == nil })
 		if len(w.Found) == 0 || isTooNarrow {
-			b.Report("E021", ref.Span, "`%s` is only a template, and nothing creates replicas of it.", inspect.RefText(ref)).
-				Related(b.DeclaredAt(template)).
+			r.Report("E021", ref.Span,
+				"`%s` is only a template, and nothing creates replicas of it.", inspect.RefText(ref)).
+				Related(r.DeclaredAt(template)).
 				Help("Use the same path as the service or group that creates the replicas.")
 			return nil
 		}
 	}
-	r := &Referent{Symbol: w.Found[0], All: w.Found, IsMultiple: w.isMultiple}
+	found := &Referent{Symbol: w.Found[0], All: w.Found, IsMultiple: w.isMultiple}
 	for _, sym := range w.Found {
-		member := b.resolveMember(sym, w.Rest, ref)
+		member := r.resolveMember(sym, w.Rest, ref)
 		if member == nil {
 			return nil
 		}
-		r.PartRanges = append(r.PartRanges, member.PartRanges...)
-		r.Nodes = append(r.Nodes, member.Nodes...)
-		r.IsMultiple = r.IsMultiple || member.IsMultiple
+		found.PartRanges = append(found.PartRanges, member.PartRanges...)
+		found.Nodes = append(found.Nodes, member.Nodes...)
+		found.IsMultiple = found.IsMultiple || member.IsMultiple
 	}
-	return r
+	return found
 }
 
-// A pathWalk records how far resolve has followed a path through domains and used files. The examples show the path
+// A PathWalk records how far WalkPath has followed a path through domains and used files. The examples show the path
 // `region.shop.pod` after one step, where region is an array of domains.
-type pathWalk struct {
+type PathWalk struct {
 	Rest       []syntax.Segment  // the remaining path: `shop.pod`
-	Found      []*symbols.Symbol // the symbols that rest[0] names: the shop of each region
+	Found      []*symbols.Symbol // the symbols that Rest[0] names: the shop of each region
 	isMultiple bool              // the path has passed through an array without an index
 	example    string            // for messages, the path so far with an index on each array: "region[1]."
 }
 
 // WalkPath follows ref through all its domains and used files. It returns nil after an error.
-func (b *Resolver) WalkPath(ref *syntax.Ref) *pathWalk {
-	head := b.Find(ref.Path[0].Text, ref.Path[0].Span, symbols.ComponentKind) // componentKind only selects the help text
+func (r *Resolver) WalkPath(ref *syntax.Ref) *PathWalk {
+	head := r.Find(ref.Path[0].Text, ref.Path[0].Span, symbols.ComponentKind) // ComponentKind only selects the help text
 	if head == nil {
 		return nil
 	}
-	w := &pathWalk{Rest: ref.Path, Found: []*symbols.Symbol{head}}
+	w := &PathWalk{Rest: ref.Path, Found: []*symbols.Symbol{head}}
 	for w.canDescend() {
-		if !b.descend(w) {
+		if !r.descend(w) {
 			return nil
 		}
 	}
@@ -106,17 +107,17 @@ func (b *Resolver) WalkPath(ref *syntax.Ref) *pathWalk {
 }
 
 // canDescend reports whether w is at a domain with contents or at a used file, and the path continues after it.
-func (w *pathWalk) canDescend() bool {
+func (w *PathWalk) canDescend() bool {
 	sym := w.Found[0]
 	return len(w.Rest) > 1 && (sym.Contents != nil || sym.Kind == symbols.UseKind)
 }
 
 // descend advances w by one name, into the domain or used file that it is at. It returns false after an error.
-func (b *Resolver) descend(w *pathWalk) bool {
+func (r *Resolver) descend(w *PathWalk) bool {
 	outer := w.Found[0]
 	segment, next := w.Rest[0], w.Rest[1]
 	if !outer.Valid {
-		b.FailWithoutMessage()
+		r.FailWithoutMessage()
 		return false
 	}
 	var spaces []*symbols.Namespace // one for each copy of outer
@@ -127,13 +128,13 @@ func (b *Resolver) descend(w *pathWalk) bool {
 	case segment.Index == nil:
 		w.isMultiple = w.isMultiple || outer.IsArray
 	case w.isMultiple:
-		b.reportAmbiguousIndex(segment, w.example)
+		r.reportAmbiguousIndex(segment, w.example)
 		return false
 	case !outer.IsArray:
-		b.ReportIndexOnSingle(outer, segment)
+		r.ReportIndexOnSingle(outer, segment)
 		return false
 	default:
-		i, ok := b.EvalIndex(outer, segment, len(spaces))
+		i, ok := r.EvalIndex(outer, segment, len(spaces))
 		if !ok {
 			return false
 		}
@@ -144,25 +145,25 @@ func (b *Resolver) descend(w *pathWalk) bool {
 	} else {
 		w.example += outer.Name.Text + "."
 	}
-	w.Found = b.findInside(outer, spaces, next)
+	w.Found = r.findInside(outer, spaces, next)
 	w.Rest = w.Rest[1:]
 	return w.Found != nil
 }
 
 // findInside returns the symbol with the given name from each of spaces, which are copies of the domain or used file
 // outer. It reports an error and returns nil if outer does not declare the name.
-func (b *Resolver) findInside(outer *symbols.Symbol, spaces []*symbols.Namespace, name syntax.Segment) []*symbols.Symbol {
+func (r *Resolver) findInside(outer *symbols.Symbol, spaces []*symbols.Namespace, name syntax.Segment) []*symbols.Symbol {
 	// All copies declare the same names at the same positions, so one lookup is enough.
 	i, ok := spaces[0].Names[name.Text]
 	if !ok {
-		if b.MaybeUnparsed[name.Text] { // a syntax error may hide the declaration
-			b.FailWithoutMessage()
+		if r.MaybeUnparsed[name.Text] { // a syntax error may hide the declaration
+			r.FailWithoutMessage()
 			return nil
 		}
-		d := b.Report("E021", name.Span, "`%s` does not contain anything named `%s`.", outer.Name.Text, name.Text).
-			Related(b.DeclaredAt(outer)).
+		d := r.Report("E021", name.Span, "`%s` does not contain anything named `%s`.", outer.Name.Text, name.Text).
+			Related(r.DeclaredAt(outer)).
 			Help("Use a name that is declared in `%s`.", outer.Name.Text)
-		b.SuggestName(d, name.Text, slices.Sorted(maps.Keys(spaces[0].Names)))
+		r.SuggestName(d, name.Text, slices.Sorted(maps.Keys(spaces[0].Names)))
 		return nil
 	}
 	found := make([]*symbols.Symbol, len(spaces))
@@ -175,32 +176,32 @@ func (b *Resolver) findInside(outer *symbols.Symbol, spaces []*symbols.Namespace
 
 // reportAmbiguousIndex reports an index on an inner array whose outer array has none, as in `region.zone[2]`. The
 // argument example is the corrected start of the path, such as "region[1].".
-func (b *Resolver) reportAmbiguousIndex(at syntax.Segment, example string) {
+func (r *Resolver) reportAmbiguousIndex(at syntax.Segment, example string) {
 	index := "2"
 	if n, ok := at.Index.(*syntax.Number); ok {
 		index = n.Text
 	}
-	b.Report("E024", at.Span, "This index is ambiguous: every member of the outer array has its own `%s`.", at.Text).
+	r.Report("E024", at.Span, "This index is ambiguous: every member of the outer array has its own `%s`.", at.Text).
 		Help("Give the outer array an index too, such as `%s%s[%s]`.", example, at.Text, index)
 }
 
 // ReportIndexOnSingle reports that the path segment at has an index although sym is not an array.
-func (b *Resolver) ReportIndexOnSingle(sym *symbols.Symbol, at syntax.Segment) {
-	b.Report("E024", at.Span, "`%s` is a single %s, so it cannot have an index.", at.Text, sym.Kind).
-		Related(b.DeclaredAt(sym)).
+func (r *Resolver) ReportIndexOnSingle(sym *symbols.Symbol, at syntax.Segment) {
+	r.Report("E024", at.Span, "`%s` is a single %s, so it cannot have an index.", at.Text, sym.Kind).
+		Related(r.DeclaredAt(sym)).
 		Help("Write `%s` without the index, or declare it as an array: `%s %s[3]`.", at.Text, sym.Kind, at.Text)
 }
 
 // EvalIndex evaluates the index of a path segment, which must be from 1 to count, the size of the array sym. The result
 // counts from 0, so `disk[1]` gives 0. After an error, ok is false.
-func (b *Resolver) EvalIndex(sym *symbols.Symbol, at syntax.Segment, count int) (index int, ok bool) {
-	written := b.EvalWholeNumber(at.Index, "An index", 1, MaxParts)
-	if written == 0 { // evalWholeNumber has reported an error
+func (r *Resolver) EvalIndex(sym *symbols.Symbol, at syntax.Segment, count int) (index int, ok bool) {
+	written := r.EvalWholeNumber(at.Index, "An index", 1, MaxParts)
+	if written == 0 { // EvalWholeNumber has reported an error
 		return 0, false
 	}
 	if written > count {
-		b.Report("E025", at.Span, "Index %d is out of range: the last one is `%s[%d]`.", written, at.Text, count).
-			Related(b.DeclaredAt(sym)).
+		r.Report("E025", at.Span, "Index %d is out of range: the last one is `%s[%d]`.", written, at.Text, count).
+			Related(r.DeclaredAt(sym)).
 			Help("Use an index from 1 to %d.", count)
 		return 0, false
 	}
@@ -210,16 +211,16 @@ func (b *Resolver) EvalIndex(sym *symbols.Symbol, at syntax.Segment, count int) 
 // resolveMember resolves path, the part of ref that follows any domains and used files. Examples are `disk[2]`,
 // `orders.read` and `web.pod`. sym is the symbol that path[0] names.
 //
-// The result has only partRanges, nodes and isMultiple set. It is nil after an error.
-func (b *Resolver) resolveMember(sym *symbols.Symbol, path []syntax.Segment, ref *syntax.Ref) *Referent {
+// The result has only PartRanges, Nodes and IsMultiple set. It is nil after an error.
+func (r *Resolver) resolveMember(sym *symbols.Symbol, path []syntax.Segment, ref *syntax.Ref) *Referent {
 	head, last := path[0], path[len(path)-1]
 	indexesOwner := len(path) == 2 && head.Index != nil // as in `web[1].pod`
 	switch {
 	case !sym.Valid: // already reported
-		b.FailWithoutMessage()
+		r.FailWithoutMessage()
 		return nil
 	case len(path) > 2 || indexesOwner:
-		d := b.Report("E021", ref.Span, "`%s` does not refer to anything in the model.", inspect.RefText(ref)).
+		d := r.Report("E021", ref.Span, "`%s` does not refer to anything in the model.", inspect.RefText(ref)).
 			Help("To name a replica, write `%s.COMPONENT[1]`.", sym.Name.Text)
 		if sym.Kind == symbols.DomainKind {
 			d.Help("To give each `%s` its own `%s`, move the declaration of `%[2]s` inside the braces of `%[1]s`, "+
@@ -230,23 +231,23 @@ func (b *Resolver) resolveMember(sym *symbols.Symbol, path []syntax.Segment, ref
 		if node, ok := sym.Operations[last.Text]; ok && last.Index == nil {
 			return &Referent{Nodes: []int{node}}
 		}
-		replicas := b.replicasNamed(sym, last)
+		replicas := r.replicasNamed(sym, last)
 		if replicas == nil {
 			return nil
 		}
-		return b.selectParts(sym, replicas, last)
+		return r.selectParts(sym, replicas, last)
 	case sym.IsTemplate(): // a component that exists only as replicas
 		if sym.Replicas == nil {
-			b.FailWithoutMessage() // makeReplicas has reported why there are none
+			r.FailWithoutMessage() // MakeReplicas has reported why there are none
 			return nil
 		}
-		return b.selectParts(sym, sym.Replicas, head)
+		return r.selectParts(sym, sym.Replicas, head)
 	case sym.Kind != symbols.ComponentKind && sym.Kind != symbols.DomainKind:
-		return b.resolveNode(sym, head, ref)
+		return r.resolveNode(sym, head, ref)
 	case sym.IsArray:
-		return b.selectParts(sym, []symbols.PartRange{sym.Parts}, head)
+		return r.selectParts(sym, []symbols.PartRange{sym.Parts}, head)
 	case head.Index != nil:
-		b.ReportIndexOnSingle(sym, head)
+		r.ReportIndexOnSingle(sym, head)
 		return nil
 	}
 	return &Referent{PartRanges: []symbols.PartRange{sym.Parts}} // a single component or domain
@@ -254,38 +255,38 @@ func (b *Resolver) resolveMember(sym *symbols.Symbol, path []syntax.Segment, ref
 
 // selectParts returns the part among ranges that the index of segment selects, or all of them if it has no index. The
 // ranges hold the members or replicas of sym. It returns nil after an error.
-func (b *Resolver) selectParts(sym *symbols.Symbol, ranges []symbols.PartRange, segment syntax.Segment) *Referent {
+func (r *Resolver) selectParts(sym *symbols.Symbol, ranges []symbols.PartRange, segment syntax.Segment) *Referent {
 	all := &Referent{PartRanges: ranges, IsMultiple: true}
 	if segment.Index == nil {
 		return all
 	}
-	i, ok := b.EvalIndex(sym, segment, all.Count())
+	i, ok := r.EvalIndex(sym, segment, all.Count())
 	if !ok {
 		return nil
 	}
-	for _, r := range ranges {
-		if i < r.Count {
-			return &Referent{PartRanges: []symbols.PartRange{{First: r.First + i, Count: 1}}}
+	for _, span := range ranges {
+		if i < span.Count {
+			return &Referent{PartRanges: []symbols.PartRange{{First: span.First + i, Count: 1}}}
 		}
-		i -= r.Count
+		i -= span.Count
 	}
 	return nil
 }
 
 // resolveNode returns the node of sym, which is not a component or domain. name is the last segment of ref. It reports
 // an error and returns nil if name has an index, or if sym has no node.
-func (b *Resolver) resolveNode(sym *symbols.Symbol, name syntax.Segment, ref *syntax.Ref) *Referent {
+func (r *Resolver) resolveNode(sym *symbols.Symbol, name syntax.Segment, ref *syntax.Ref) *Referent {
 	switch {
 	case name.Index != nil:
-		b.Report("E024", ref.Span, "`%s` is a %s, so it cannot have an index.", name.Text, sym.Kind).
-			Related(b.DeclaredAt(sym)).
+		r.Report("E024", ref.Span, "`%s` is a %s, so it cannot have an index.", name.Text, sym.Kind).
+			Related(r.DeclaredAt(sym)).
 			Help("Write `%s` without the index.", name.Text)
 	case sym.Kind == symbols.UseKind:
-		b.reportWholeFile(sym, name.Text, ref)
+		r.reportWholeFile(sym, name.Text, ref)
 	case sym.Node == model.None: // a param, network, crew or the like
-		b.Report("E022", ref.Span,
+		r.Report("E022", ref.Span,
 			"`%s` is a %s, but something that can be up or down is needed here.", name.Text, sym.Kind).
-			Related(b.DeclaredAt(sym)).
+			Related(r.DeclaredAt(sym)).
 			Help("Name a component, domain, group or service.")
 	default:
 		return &Referent{Nodes: []int{sym.ServingNode()}} // this node includes a group's own `fails` clauses
@@ -295,14 +296,14 @@ func (b *Resolver) resolveNode(sym *symbols.Symbol, name syntax.Segment, ref *sy
 
 // replicasNamed returns the replicas of the named component in the group or service sym: the pods, for `web.pod`. If
 // sym has no such replicas, it reports an error and returns nil.
-func (b *Resolver) replicasNamed(sym *symbols.Symbol, name syntax.Segment) []symbols.PartRange {
+func (r *Resolver) replicasNamed(sym *symbols.Symbol, name syntax.Segment) []symbols.PartRange {
 	var spans []symbols.PartRange
 	for _, set := range sym.ReplicaSets {
 		if set.Template.Name.Text != name.Text {
 			continue
 		}
 		if set.Count == 0 {
-			b.FailWithoutMessage() // makeReplicas has reported why there are none
+			r.FailWithoutMessage() // MakeReplicas has reported why there are none
 			return nil
 		}
 		spans = append(spans, set.PartRange)
@@ -310,9 +311,9 @@ func (b *Resolver) replicasNamed(sym *symbols.Symbol, name syntax.Segment) []sym
 	if spans != nil {
 		return spans
 	}
-	d := b.Report("E021", name.Span,
+	d := r.Report("E021", name.Span,
 		"The %s `%s` does not contain anything named `%s`.", sym.Kind, sym.Name.Text, name.Text).
-		Related(b.DeclaredAt(sym)).
+		Related(r.DeclaredAt(sym)).
 		Help("Remove `.%s`.", name.Text)
 	if len(sym.Operations) > 0 {
 		d.Help("Write `%s.read` or `%s.write`.", sym.Name.Text, sym.Name.Text)
@@ -325,7 +326,7 @@ func (b *Resolver) replicasNamed(sym *symbols.Symbol, name syntax.Segment) []sym
 
 // reportWholeFile reports that ref refers to the used file sym instead of something in it. The argument name is the
 // last name in ref.
-func (b *Resolver) reportWholeFile(sym *symbols.Symbol, name string, ref *syntax.Ref) {
+func (r *Resolver) reportWholeFile(sym *symbols.Symbol, name string, ref *syntax.Ref) {
 	example := "NAME" // for the help: the last service or system in the file, if there is one
 	if len(sym.Contents) > 0 {
 		for _, s := range sym.Contents[0].Symbols {
@@ -334,45 +335,30 @@ func (b *Resolver) reportWholeFile(sym *symbols.Symbol, name string, ref *syntax
 			}
 		}
 	}
-	b.Report("E022", ref.Span, "`%s` is a whole file, but a component or service is needed here.", name).
-		Related(b.DeclaredAt(sym)).
+	r.Report("E022", ref.Span, "`%s` is a whole file, but a component or service is needed here.", name).
+		Related(r.DeclaredAt(sym)).
 		Help("Name something in the file, such as `%s.%s`.", name, example)
 }
 
-const (
-	MaxParts     = 1_000_000  // limits the parts in a system
-	maxListItems = 10_000_000 // limits the total length of all lists of parts and nodes
-)
-
-// ListParts returns the parts of r as a list. If that would exceed maxListItems, it reports an error at the given
+// ListParts returns the parts of found as a list. If that would exceed maxListItems, it reports an error at the given
 // syntax node and returns nil.
-func (b *Resolver) ListParts(r *Referent, at syntax.Node) []int {
-	if !b.CountListItems(r.Count(), at) {
+func (r *Resolver) ListParts(found *Referent, at syntax.Node) []int {
+	if !r.CountListItems(found.Count(), at) {
 		return nil
 	}
 	var list []int
-	for _, s := range r.PartRanges {
+	for _, s := range found.PartRanges {
 		list = s.AppendTo(list)
 	}
 	return list
 }
 
-// CountListItems adds n to the total length of all lists of parts and nodes, and reports whether the total is still
-// within maxListItems. If it is not, the model gets an error at the given syntax node.
-func (b *Resolver) CountListItems(n int, at syntax.Node) bool {
-	b.listItems += n
-	if b.listItems <= maxListItems {
-		return true
-	}
-	if !b.TooLarge {
-		b.Report("E048", at.Extent(),
-			"The model is too large: its lists refer to components more than %d times.", maxListItems).
-			Help("Put components that are listed repeatedly into one group or service, and refer to that.")
-	}
-	b.TooLarge = true
-	b.FailWithoutMessage()
-	return false
+// WithoutRepeats returns parts with only the first occurrence of each part.
+func WithoutRepeats(parts []int) []int {
+	seen := map[int]bool{}
+	return slices.DeleteFunc(parts, func(part int) bool {
+		isRepeat := seen[part]
+		seen[part] = true
+		return isRepeat
+	})
 }
-
-// EndsWithIndex reports whether the last name in ref has an index, as in `web.pod[2]`.
-func EndsWithIndex(ref *syntax.Ref) bool { return ref.Path[len(ref.Path)-1].Index != nil }

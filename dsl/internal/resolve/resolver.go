@@ -1,4 +1,5 @@
-// Package resolve finds the parts and nodes that a reference means, and holds the system under construction.
+// Package resolve finds the parts and nodes that a reference such as `region[1].web.pod` means. It also holds the
+// system under construction, and limits its size.
 package resolve
 
 import (
@@ -9,7 +10,9 @@ import (
 	"nines/model"
 )
 
-// A Resolver holds the state of this stage for one load.
+// A Resolver holds what all stages of one load share: the system under construction, and the tables that lead from the
+// model text to its nodes and targets. Every later stage embeds it, and so also has the methods of eval.Evaluator,
+// symbols.Scope and diag.Reporter.
 type Resolver struct {
 	*eval.Evaluator
 
@@ -20,13 +23,14 @@ type Resolver struct {
 	Replications    []Replication             // every `P x n` (n replicas of the component P), in file order
 	CreatesReplicas map[*syntax.Members]bool  // the member lists that create new parts
 	NodeNamespaces  []*symbols.Namespace      // by node: the namespace in which it was created
-	TargetOfNode    map[int]int               // by node: its index in sys.Targets
-	TargetsByKind   map[TargetKey][]int       // by namespace and kind: indexes into sys.Targets
+	TargetOfNode    map[int]int               // by node: its index in Sys.Targets
+	TargetsByKind   map[TargetKey][]int       // by namespace and kind: indexes into Sys.Targets
 	listItems       int                       // the total length of all lists of parts and nodes built so far
 	TooLarge        bool                      // a size limit was exceeded and reported
 }
 
-// New returns a Resolver that builds on the stage below it.
+// New returns a Resolver that builds sys. The graph must belong to sys, and v must be at the top level of the main
+// file.
 func New(v *eval.Evaluator, sys *model.System, graph *lower.Graph) *Resolver {
 	return &Resolver{
 		Evaluator:       v,

@@ -11,18 +11,18 @@ type Param struct {
 	Bounds        *syntax.Range   // the uncertainty range; nil if the value is exact
 	Override      syntax.Quantity // the value from `set`, a scenario or --set; nil if there is none
 	OverrideSpace *Namespace      // where the override is written
-	State         evalState
+	State         EvalState
 	Value         units.Quantity
 	Low           units.Quantity // the lower bound of the range, if there is one
 	High          units.Quantity // the upper bound
 	Uncertain     bool           // it has a range, or depends on a param that has one
 }
 
-// An evalState tracks the evaluation of a param, in order to detect cycles.
-type evalState uint8
+// An EvalState tracks the evaluation of a param, in order to detect cycles.
+type EvalState uint8
 
 const (
-	Unevaluated evalState = iota
+	Unevaluated EvalState = iota
 	Evaluating
 	Evaluated
 )

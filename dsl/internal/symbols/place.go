@@ -1,20 +1,11 @@
 package symbols
 
-// NeededPlaces returns the failure domains that s goes down with directly: the one that it is placed in, if any,
-// followed by the others that its `needs` clauses name.
-func (s *Symbol) NeededPlaces() []*Place {
-	if s.Place == nil {
-		return s.ExtraPlaces
-	}
-	return append([]*Place{s.Place}, s.ExtraPlaces...)
-}
-
 // A Place is a list of failure domains over which parts are spread round-robin. A failure domain is a part too, so it
 // is identified by its index in System.Parts.
 type Place struct {
 	Symbol     *Symbol // the declaration of the first domain
 	First      int     // the index of the first domain, if the indexes are consecutive
-	Domains    []int   // the indexes of the domains; nil if first is used instead
+	Domains    []int   // the indexes of the domains; nil if First is used instead
 	Count      int     // the number of domains
 	IsMultiple bool    // the model names a whole array or a list, not one domain
 }
@@ -25,6 +16,15 @@ func (p *Place) At(i int) int {
 		return p.Domains[i%p.Count]
 	}
 	return p.First + i%p.Count
+}
+
+// NeededPlaces returns the failure domains that s goes down with directly: the one that it is placed in, if any,
+// followed by the others that its `needs` clauses name.
+func (s *Symbol) NeededPlaces() []*Place {
+	if s.Place == nil {
+		return s.ExtraPlaces
+	}
+	return append([]*Place{s.Place}, s.ExtraPlaces...)
 }
 
 // EnclosingDomain returns the innermost domain that s is placed or declared in, or nil if there is none.

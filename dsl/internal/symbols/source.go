@@ -1,6 +1,7 @@
 package symbols
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/walk"
 	"nines/dsl/syntax"
+	"nines/model"
 )
 
 // A SourceFile is a parsed model file, with the files that it uses.
@@ -18,7 +20,7 @@ type SourceFile struct {
 	File *syntax.File
 	Errs []syntax.Error
 
-	reading sync.Mutex             // guards used
+	reading sync.Mutex             // guards Used
 	Used    map[string]*SourceFile // the files that it uses, by the path written after `use`
 }
 
@@ -74,4 +76,9 @@ func (src *SourceFile) Find(file string) *SourceFile {
 		}
 	}
 	return nil
+}
+
+// ComparePos orders positions by file, line and column.
+func ComparePos(a, b model.Pos) int {
+	return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
 }

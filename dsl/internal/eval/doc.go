@@ -1,2 +1,0 @@
-// Package eval evaluates quantities, params and distributions.
-package eval

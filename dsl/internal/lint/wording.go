@@ -1,0 +1,70 @@
+package lint
+
+import "nines/dsl/syntax"
+
+// warnWording warns about valid wording that does not mean what it seems to say. It looks for an `and` that seems to
+// combine two items but only separates them.
+func (ck *Checker) warnWording() {
+	for _, s := range ck.Statements {
+		if service, ok := s.Statement.(*syntax.Service); ok {
+			for _, needs := range syntax.OfType[*syntax.Needs](service.Clauses) {
+				ck.warnAndAmongChoices(needs.Items)
+			}
+		}
+		syntax.Structures(s.Statement, ck.warnAndInAlternatives)
+	}
+}
+
+// joinedByAnd reports whether the user wrote `and` instead of a comma between two neighbors in a list.
+func (ck *Checker) joinedByAnd(left, right syntax.Node) bool {
+	between := syntax.Span{Pos: left.Extent().EndPos, EndPos: right.Extent().Pos}
+	return between.Pos.Offset < between.EndPos.Offset && ck.SourceOf(between) == "and"
+}
+
+// warnAndAmongChoices warns about `needs a and b or c`, which reads like `(a and b) or c` but means `a and (b or c)`.
+func (ck *Checker) warnAndAmongChoices(items []*syntax.Need) {
+	isChoice := func(need *syntax.Need) bool {
+		m, ok := need.X.(*syntax.Members)
+		return ok && m.Form == syntax.Or
+	}
+	for i := 1; i < len(items); i++ {
+		left, right := items[i-1], items[i]
+		if (isChoice(left) || isChoice(right)) && ck.joinedByAnd(left, right) {
+			ck.Report("W170", syntax.Span{Pos: left.Pos, EndPos: right.EndPos},
+				"This requires both `%s` and `%s`, because `and` separates dependencies as a comma does.",
+				syntax.Written(left.X), syntax.Written(right.X)).
+				Help("If that is intended, write a comma. Otherwise add parentheses, as in `(a and b) or c`.")
+			return
+		}
+	}
+}
+
+// warnAndInAlternatives warns about `parallel(a and b, c)`, which has three alternatives and not two. It accepts
+// `k of (a, b and c)`, which is an ordinary English list.
+func (ck *Checker) warnAndInAlternatives(x syntax.Expr) {
+	var items []syntax.Expr
+	switch x := x.(type) {
+	case *syntax.Parallel:
+		items = x.Items
+	case *syntax.Members:
+		// Boxed means a list in parentheses. Skip its last item, because "a, b and c" is ordinary English.
+		if x.Form == syntax.Boxed && x.Word != "all" && len(x.List) > 0 {
+			items = x.List[:len(x.List)-1]
+			// In `1 of (a and b)`, no comma shows that this is a list.
+			if k, isLiteral := x.K.(*syntax.Number); len(x.List) == 2 && !(isLiteral && k.Text == "2") {
+				items = x.List
+			}
+		}
+	}
+	for i := 1; i < len(items); i++ {
+		left, right := items[i-1], items[i]
+		if ck.joinedByAnd(left, right) {
+			ck.Report("W170", syntax.Span{Pos: left.Extent().Pos, EndPos: right.Extent().EndPos},
+				"`%s` and `%s` count as separate members, because `and` separates the items of a list.",
+				syntax.Written(left), syntax.Written(right)).
+				Help("If they work only together, write `(%s and %s)`. Otherwise write a comma.",
+					syntax.Written(left), syntax.Written(right))
+			return
+		}
+	}
+}

@@ -1,2 +1,0 @@
-// Package symbols holds the files, namespaces and declared names of a model.
-package symbols

@@ -1,2 +1,0 @@
-// Package units parses numbers with units, and calculates with them exactly.
-package units

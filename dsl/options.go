@@ -1,0 +1,68 @@
+package dsl
+
+import (
+	"context"
+
+	"nines/dsl/internal/eval"
+	"nines/dsl/internal/symbols"
+	"nines/model"
+)
+
+// Options control how a model is loaded. The zero value loads it as written.
+type Options struct {
+	Set      map[string]string // values of params by name; they override the values in the file
+	Scenario string            // the scenario to apply; "" for none
+
+	// Quantiles sets uncertain params to a quantile of their distribution: {"mttr": 0.95} uses the 95th percentile
+	// of mttr. The keys are the names in model.Param.Declared.
+	Quantiles map[string]float64
+
+	// Context cancels the loading, which then returns no system and no diagnostics. It may be nil.
+	Context context.Context
+
+	// Open reads a file that the model refers to with `use` or empirical(...). If main.nines uses "db.nines", the call
+	// is Open("main.nines", "db.nines"). from is the name that was given to Parse, or an earlier File.Name. name is
+	// relative to the folder of from. If Open is nil, such references are errors.
+	Open func(from, name string) (File, error)
+
+	// Fix, if not nil, is called for each plain duration of a delay or a repair, which is normally the mean of an
+	// exponential distribution. If it returns true, the time is read as if it were written in fixed(...).
+	Fix func(AssumedTime) bool
+
+	verifying bool // the text is loaded to verify a suggested edit
+}
+
+// A File is a file that Options.Open has read. Name appears in positions, and must be the same whenever the same file
+// is opened.
+type File struct {
+	Name string
+	Text []byte
+}
+
+// An AssumedTime is a delay or a repair time for which the model gives a mean, but no distribution.
+type AssumedTime struct {
+	Keyword string // such as "switch"
+	Text    string // the duration as written
+	Pos     model.Pos
+}
+
+// fixer returns opts.Fix in the form that the evaluator needs.
+func (opts Options) fixer() eval.Fixer {
+	if opts.Fix == nil {
+		return nil
+	}
+	return func(keyword, text string, pos model.Pos) bool {
+		return opts.Fix(AssumedTime{Keyword: keyword, Text: text, Pos: pos})
+	}
+}
+
+// asOpener converts a function like Options.Open. It returns nil for nil.
+func asOpener(open func(from, name string) (File, error)) symbols.Opener {
+	if open == nil {
+		return nil
+	}
+	return func(from, name string) (string, []byte, error) {
+		file, err := open(from, name)
+		return file.Name, file.Text, err
+	}
+}
