@@ -204,7 +204,7 @@ func checkAll(p *cli.Program, files []string, f *checkFlags) (*checks.Checks, er
 		last := &checked[len(checked)-1]
 		last.Diagnostics = append(last.Diagnostics, leftOut...)
 	}
-	return checks.NewChecks(checked, cli.DiagnosticRules()), nil
+	return checks.New(checked, cli.DiagnosticRules()), nil
 }
 
 // showSkipped tells the user which files were not checked because of a timeout or an interruption.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/layout"
 	"nines/dsl"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -104,7 +104,7 @@ func meaningText(meaning string) string {
 	for meaning != "" {
 		at := closingExamples.FindStringSubmatchIndex(meaning)
 		if at == nil {
-			blocks = append(blocks, report.Indented(meaning))
+			blocks = append(blocks, layout.Indented(meaning))
 			break
 		}
 		var examples strings.Builder
@@ -113,7 +113,7 @@ func meaningText(meaning string) string {
 				fmt.Fprintf(&examples, "    %s\n", piece)
 			}
 		}
-		blocks = append(blocks, report.Indented(meaning[:at[0]]+":"), examples.String())
+		blocks = append(blocks, layout.Indented(meaning[:at[0]]+":"), examples.String())
 		meaning = meaning[at[1]:]
 	}
 	return strings.Join(blocks, "\n")

@@ -80,3 +80,13 @@ func isUnit(word string) bool { return slices.Contains(units, strings.TrimRight(
 
 // endsInDigit reports whether the last character of word, which must not be empty, is a digit.
 func endsInDigit(word string) bool { return strings.ContainsAny(word[len(word)-1:], "0123456789") }
+
+// Indented returns text as a paragraph of help: indented by two spaces, and wrapped to DefaultWidth.
+func Indented(text string) string {
+	const indent = "  "
+	var b strings.Builder
+	for _, line := range Wrap(text, DefaultWidth-len(indent)) {
+		b.WriteString(indent + line + "\n")
+	}
+	return b.String()
+}

@@ -23,7 +23,7 @@ func Diff(before, after *analyze.Version, c *analyze.VersionComparison, written 
 	if before != nil {
 		was = newSide(before)
 	}
-	d := diffs.NewDiff(was, newSide(after), changedStatements(written, after.Declarations()), &c.Changes)
+	d := diffs.New(was, newSide(after), changedStatements(written, after.Declarations()), &c.Changes)
 	d.Diagnostics = c.Notes
 	d.Skipped = after.Skipped
 	for _, change := range c.Ranges {

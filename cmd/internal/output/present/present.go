@@ -1,7 +1,8 @@
 // Package present turns the results of package analyze into the reports and pictures that the commands write.
 //
-// Most functions only copy typed results into the structs of package report. Charts, diagrams, sweeps and the HTML
-// report ask an Analyzer for the results that they show. The package writes no files and prints nothing.
+// Most functions only copy typed results into the structs of package report and its subpackages. Charts, diagrams,
+// sweeps and the HTML report ask an Analyzer for the results that they show. The package writes no files and prints
+// nothing.
 package present
 
 import (

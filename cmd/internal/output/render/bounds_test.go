@@ -52,28 +52,30 @@ func TestSameDigitsEverywhere(t *testing.T) {
 			Bound:   model.Prob{P: 1, Q: 1e-16},
 		}
 		side := func(r model.Result) checks.Check {
-			c := checks.Check{Report: *newReport("check", "shop.nines", sys, r)}
+			c := checks.Check{Report: report.New("check", report.Input{File: "shop.nines"}, sys)}
+			c.SetResults([]model.Result{r})
 			c.SetVerdicts([]model.Verdict{q.Judge(&r)})
 			return c
 		}
-		rep := side(r).Report
+		answer := side(r).Report
 		explanation := model.Explanation{Result: r, Down: r.Values[1].Value}
-		explained := &explained.Explained{Report: rep, Explanations: []model.Explanation{explanation}}
+		why := &explained.Explained{Report: answer, Explanations: []model.Explanation{explanation}}
 		var page bytes.Buffer
-		content := &webpage.Page{Answer: &rep, Explained: explained, Required: checks.NewChecks([]checks.Check{side(r)}, nil)}
+		content := &webpage.Page{Answer: &answer, Explained: why, Required: checks.New([]checks.Check{side(r)}, nil)}
 		if err := content.HTML(&page); err != nil {
 			t.Fatal(err)
 		}
 		wide := layout.NewStyle(layout.MaxWidth, false)
+		changes := &judge.Changes{Before: &judge.Version{}, After: &judge.Version{}}
 		texts := map[string]string{
 			"html":    html.UnescapeString(page.String()),
-			"eval":    Render(&rep, "text", wide),
-			"explain": Render(explained, "text", wide),
-			"check":   checks.NewChecks([]checks.Check{side(r)}, nil).Text(wide),
-			"diff":    diffs.NewDiff(new(side(before)), new(side(r)), nil, &judge.Changes{Before: &judge.Version{}, After: &judge.Version{}}).Text(wide),
+			"eval":    Render(&answer, "text", wide),
+			"explain": Render(why, "text", wide),
+			"check":   checks.New([]checks.Check{side(r)}, nil).Text(wide),
+			"diff":    diffs.New(new(side(before)), new(side(r)), nil, changes).Text(wide),
 		}
 		unescape := strings.NewReplacer("&lt;", "<", `\>`, ">")
-		for name, o := range map[string]report.Output{"eval": &rep, "explain": explained} {
+		for name, o := range map[string]report.Output{"eval": &answer, "explain": why} {
 			texts["markdown of "+name] = unescape.Replace(Render(o, "markdown", wide))
 		}
 		for format, text := range texts {

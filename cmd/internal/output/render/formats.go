@@ -1,3 +1,6 @@
+// Package render writes any [report.Output] in any of its formats, and reads saved results back from JSON.
+//
+// The packages of the outputs do the writing. This package has the table that says which output has which formats.
 package render
 
 import (
@@ -28,7 +31,10 @@ type documented interface {
 }
 
 // formats is the table of all formats. The function in a row determines which outputs the row accepts. For example,
-// (*Diff).text accepts a *Diff, and toJSON accepts any output. Render uses the first matching row.
+// (*diffs.Diff).Text accepts a *diffs.Diff, and report.ToJSON accepts any output. Render uses the first matching row.
+//
+// Most rows name a type and not an interface, because an output that embeds a report.Report inherits methods, such as
+// CSV, that would write only that part of it.
 var formats = []format{
 	styled("text", (*report.Report).Text),
 	styled("text", (*checks.Checks).Text),
@@ -37,13 +43,13 @@ var formats = []format{
 	plain("text", (*listings.Equivalents).Text),
 	plain("text", (*listings.Figures).Text),
 	styled("text", documentText),
-	plain("json", (*report.Report).JSON),
-	plain("json", (*checks.Checks).JSON),
-	plain("json", (*explained.Explained).JSON),
-	plain("json", (*plans.Improved).JSON),
-	plain("json", (*sweeps.Sweep).JSON),
+	encoded((*report.Report).JSONForm),
+	encoded((*checks.Checks).JSONForm),
+	encoded((*explained.Explained).JSONForm),
+	encoded((*plans.Improved).JSONForm),
+	encoded((*sweeps.Sweep).JSONForm),
 	plain("json", report.ToJSON),
-	plain("csv", report.ReportCSV),
+	plain("csv", (*report.Report).CSV),
 	plain("csv", (*sweeps.Sweep).CSV),
 	plain("csv", (*events.Story).CSV),
 	plain("csv", (*listings.Figures).CSV),
@@ -79,6 +85,11 @@ func styled[T any](name string, write func(T, layout.Style) string) format {
 // plain returns a format that writes outputs of type T with a function that ignores the terminal.
 func plain[T any](name string, write func(T) string) format {
 	return styled(name, func(o T, _ layout.Style) string { return write(o) })
+}
+
+// encoded returns the JSON format for outputs of type T that are not encoded as they are. form returns what to encode.
+func encoded[T any](form func(T) any) format {
+	return plain("json", func(o T) string { return report.ToJSON(form(o)) })
 }
 
 // Formats returns the names of the formats in which o can be written.

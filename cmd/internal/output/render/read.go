@@ -17,6 +17,13 @@ import (
 // ErrNewer means that a result has a format version that this program does not know.
 var ErrNewer = errors.New("a newer version of nines wrote it")
 
+// A readable output can be read back from JSON.
+type readable interface {
+	report.Output
+	Upgrade()        // converts the output from version 1 of the format
+	Validate() error // rejects content that cannot be rendered, and restores fields that the JSON omits
+}
+
 // Read parses a result that this or another version of nines wrote as JSON, and converts it to the current format
 // version. The rules describe the kinds of diagnostics, and are used only for the result of a check.
 //
@@ -47,7 +54,7 @@ func Read(text []byte, rules []checks.Rule) (report.Output, error) {
 	if err := decode(text, out, rejectUnknown); err != nil {
 		return nil, err
 	}
-	if report.IsVersion1(head.FormatVersion) {
+	if isVersion1(head.FormatVersion) {
 		out.Upgrade()
 	}
 	if err := out.Validate(); err != nil {
@@ -55,7 +62,7 @@ func Read(text []byte, rules []checks.Rule) (report.Output, error) {
 	}
 	out.Head().FormatVersion = report.FormatVersion
 	if check, ok := out.(*checks.Check); ok { // the check of a single model becomes a list of one
-		return checks.NewChecks([]checks.Check{*check}, rules), nil
+		return checks.New([]checks.Check{*check}, rules), nil
 	}
 	return out, nil
 }
@@ -105,7 +112,7 @@ func decode(text []byte, into any, strict bool) error {
 	}
 	var wrongType *json.UnmarshalTypeError
 	if errors.As(err, &wrongType) {
-		reason := fmt.Sprintf("%s cannot be of type %s", wrongType.Field, wrongType.Value)
+		reason := fmt.Sprintf("%s cannot be of type %s", embeddedNames.Replace(wrongType.Field), wrongType.Value)
 		return errorAt(text, int(wrongType.Offset), reason)
 	}
 	// Package json gives no position for an unknown member. If its name occurs only once, that must be the place.
@@ -117,6 +124,9 @@ func decode(text []byte, into any, strict bool) error {
 	return errors.New(reason)
 }
 
+// embeddedNames gives the spelling in messages of the embedded structs that package json puts in the path of a member.
+var embeddedNames = strings.NewReplacer("Target.", "target.", "Position.", "position.", "MeasureValue.", "value.")
+
 // errorAt returns an error that gives the line and column of a byte offset in text, followed by the reason.
 func errorAt(text []byte, offset int, reason string) error {
 	before := text[:offset]
@@ -126,9 +136,5 @@ func errorAt(text []byte, offset int, reason string) error {
 	return fmt.Errorf("line %d, column %d: %s", line, column, reason)
 }
 
-// A readable output can be read back from JSON.
-type readable interface {
-	report.Output
-	Upgrade()        // converts the output from version 1 of the format
-	Validate() error // rejects content that cannot be rendered, and restores fields that the JSON omits
-}
+// isVersion1 reports whether a format version is 1.x.
+func isVersion1(version string) bool { return strings.HasPrefix(version, "1.") }

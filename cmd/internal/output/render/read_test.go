@@ -3,7 +3,6 @@ package render
 import (
 	"bytes"
 	"encoding/json"
-	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -17,14 +16,27 @@ import (
 	"nines/model/modeltest"
 )
 
+// released is the folder with the files that earlier releases wrote.
+const released = "../../../../testdata/released/"
+
+// savedResults lists some of the files that the tests of the outputs compare their JSON with.
+var savedResults = []string{
+	"../report/testdata/simulated.json",
+	"../report/testdata/spread.json",
+	"../report/checks/testdata/check.json",
+	"../report/diffs/testdata/diff.json",
+}
+
 // FuzzRead checks that any JSON that Read accepts can be written in every format, without a panic or an escape
 // sequence.
 func FuzzRead(f *testing.F) {
-	files, err := filepath.Glob("testdata/*.json")
-	former, _ := filepath.Glob("../../../../testdata/released/*/*.json")
-	files = append(files, former...)
-	if err != nil || len(former) == 0 {
-		f.Fatalf("%d files, %v", len(files), err)
+	var files []string
+	for _, pattern := range []string{"../report/testdata/*.json", "../report/*/testdata/*.json", released + "*/*.json"} {
+		matches, err := filepath.Glob(pattern)
+		if err != nil || len(matches) == 0 {
+			f.Fatalf("%s: %d files, %v", pattern, len(matches), err)
+		}
+		files = append(files, matches...)
 	}
 	for _, file := range files {
 		text, err := os.ReadFile(file)
@@ -39,10 +51,9 @@ func FuzzRead(f *testing.F) {
 			return
 		}
 		for _, format := range Formats(r) {
-			var b strings.Builder
-			err := Write(&b, r, format, layout.NewStyle(layout.DefaultWidth, false))
-			if err == nil && strings.ContainsRune(b.String(), '\x1b') {
-				t.Errorf("%s lets escape sequences through: %q", format, b.String())
+			text := Render(r, format, layout.NewStyle(layout.DefaultWidth, false))
+			if strings.ContainsRune(text, '\x1b') {
+				t.Errorf("%s lets escape sequences through: %q", format, text)
 			}
 		}
 	})
@@ -68,6 +79,9 @@ func TestReadRefuses(t *testing.T) {
 			"nines has an invalid unit (\"1\") or method (\"\")",
 		},
 		{eval + `"results":[{"name":"s","kind":"store","measures":[]}]}`, "results.measures cannot be of type array"},
+		{eval + `"results":[{"name":1}]}`, "results.target.name cannot be of type number"},
+		{eval + `"results":[{"simulated_mttf":{"low":"x"}}]}`, "results.simulated_mttf.value.low cannot"},
+		{eval + `"requirements":[{"line":"x"}]}`, "requirements.position.line cannot"},
 		{eval + `"results":[{"name":"s","kind":"system",` +
 			`"measures":{"nines":{"value":"x","unit":"1","method":"exact"}}}]}`,
 			"line 1, column 176: results.measures.value cannot be of type string"},
@@ -88,7 +102,7 @@ func TestReadRefuses(t *testing.T) {
 		}
 	}
 	r, err := Read([]byte(strings.Replace(eval, report.FormatVersion, "2.99", 1)+`"results":[],"more":1}`), nil)
-	if err != nil || Write(io.Discard, r, "text", layout.NewStyle(80, false)) != nil {
+	if err != nil || Render(r, "text", layout.NewStyle(80, false)) == "" {
 		t.Errorf("what a later version adds is an error: %v", err)
 	}
 }
@@ -97,8 +111,8 @@ func TestReadRefuses(t *testing.T) {
 func TestReadNumbers(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	number := regexp.MustCompile(`: -?[0-9][0-9.e+-]*`)
-	for _, file := range []string{"simulated", "spread", "check", "diff"} {
-		text, err := os.ReadFile("testdata/" + file + ".json")
+	for _, file := range savedResults {
+		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -115,7 +129,7 @@ func TestReadNumbers(t *testing.T) {
 					continue
 				}
 				for _, format := range Formats(r) {
-					Write(io.Discard, r, format, layout.NewStyle(layout.DefaultWidth, false))
+					Render(r, format, layout.NewStyle(layout.DefaultWidth, false))
 				}
 			}
 		}
@@ -125,8 +139,8 @@ func TestReadNumbers(t *testing.T) {
 // TestReadSpoiled damages saved results in one place at a time. Whatever Read still accepts must not make any format
 // panic.
 func TestReadSpoiled(t *testing.T) {
-	for _, file := range []string{"simulated", "spread", "check", "diff", "../../../../../testdata/released/1/diff"} {
-		text, err := os.ReadFile("testdata/" + file + ".json")
+	for _, file := range append(slices.Clone(savedResults), released+"1/diff.json") {
+		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -152,7 +166,7 @@ func TestReadSpoiled(t *testing.T) {
 			}
 			read++
 			for _, format := range Formats(r) {
-				Write(io.Discard, r, format, layout.NewStyle(layout.DefaultWidth, false))
+				Render(r, format, layout.NewStyle(layout.DefaultWidth, false))
 			}
 		})
 		if read < 20/stride || refused < 50/stride {

@@ -6,7 +6,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"io"
+	"io/fs"
 	"math/big"
 	"path/filepath"
 	"reflect"
@@ -22,38 +22,39 @@ import (
 	"nines/cmd/internal/output/report/explained"
 	"nines/cmd/internal/output/report/listings"
 	"nines/cmd/internal/output/report/plans"
+	"nines/cmd/internal/output/report/reporttest"
 	"nines/cmd/internal/output/report/sweeps"
 	"nines/model"
 )
 
 // TestSchema checks that schema.json matches the schema generated from the output types. UPDATE=1 rewrites the file.
 func TestSchema(t *testing.T) {
-	golden(t, "../../report/schema.json", func(w io.Writer) error {
-		s := &schema{comments: fieldComments(t), seen: map[string]bool{}}
-		var kinds []string
-		for _, kind := range []struct {
-			name     string
-			of       reflect.Type
-			commands string
-		}{
-			{"report", reflect.TypeFor[report.Report](), "eval simulate"},
-			{"check", reflect.TypeFor[checks.Check](), "check"},
-			{"checks", reflect.TypeFor[checks.Checks](), "check"},
-			{"explanation", reflect.TypeFor[explained.JsonExplanation](), "explain"},
-			{"improved", reflect.TypeFor[plans.JsonImproved](), "improve"},
-			{"diff", reflect.TypeFor[diffs.Diff](), "diff"},
-			{"sweep", reflect.TypeFor[sweeps.Sweep](), "sweep"},
-			{"story", reflect.TypeFor[events.Story](), "story"},
-			{"replay", reflect.TypeFor[events.Replay](), "replay"},
-			{"nines", reflect.TypeFor[listings.Equivalents](), "nines"},
-			{"known", reflect.TypeFor[listings.Figures](), "known"},
-		} {
-			s.seen[kind.name] = true
-			s.define(kind.name, kind.of, kind.commands)
-			kinds = append(kinds, fmt.Sprintf(`{"$ref": "#/$defs/%s"}`, kind.name))
-		}
-		s.measures()
-		_, err := fmt.Fprintf(w, `{
+	s := &schema{comments: fieldComments(t), seen: map[string]bool{}}
+	empty := report.Report{System: &model.System{}}
+	var kinds []string
+	for _, kind := range []struct {
+		name     string
+		of       reflect.Type
+		commands string
+	}{
+		{"report", reflect.TypeFor[report.Report](), "eval simulate"},
+		{"check", reflect.TypeFor[checks.Check](), "check"},
+		{"checks", reflect.TypeFor[checks.Checks](), "check"},
+		{"explanation", reflect.TypeOf((&explained.Explained{Report: empty}).JSONForm()), "explain"},
+		{"improved", reflect.TypeOf((&plans.Improved{Report: empty}).JSONForm()), "improve"},
+		{"diff", reflect.TypeFor[diffs.Diff](), "diff"},
+		{"sweep", reflect.TypeFor[sweeps.Sweep](), "sweep"},
+		{"story", reflect.TypeFor[events.Story](), "story"},
+		{"replay", reflect.TypeFor[events.Replay](), "replay"},
+		{"nines", reflect.TypeFor[listings.Equivalents](), "nines"},
+		{"known", reflect.TypeFor[listings.Figures](), "known"},
+	} {
+		s.seen[kind.name] = true
+		s.define(kind.name, kind.of, kind.commands)
+		kinds = append(kinds, fmt.Sprintf(`{"$ref": "#/$defs/%s"}`, kind.name))
+	}
+	s.measures()
+	text := fmt.Sprintf(`{
   "$schema": "https://json-schema.org/draft/2020-12/schema",
   "title": "What nines writes with --format json",
   "description": "Times are seconds, rates per second, downtime is seconds per year, outages are per year. A measure that does not apply is absent and a diagnostic says why. Minor versions only add.",
@@ -63,13 +64,12 @@ func TestSchema(t *testing.T) {
   }
 }
 `, strings.Join(kinds, ", "), strings.Join(s.defs, ",\n"))
-		return err
-	})
+	reporttest.Golden(t, "../report/schema.json", text)
 }
 
 // A schema collects the definitions of a JSON Schema.
 type schema struct {
-	comments map[string]string // by type and field
+	comments map[string]string // by package, type and field
 	defs     []string
 	seen     map[string]bool
 }
@@ -125,7 +125,7 @@ func (s *schema) define(name string, of reflect.Type, commands string) {
 		if len(f.Index) == 1 {
 			owner = of
 		}
-		if comment := s.comments[owner.Name()+"."+f.Name]; comment != "" {
+		if comment := s.comments[owner.String()+"."+f.Name]; comment != "" {
 			rule += fmt.Sprintf(`, "description": %q`, comment)
 		}
 		members = append(members, fmt.Sprintf("        %q: {%s}", member, rule))
@@ -141,6 +141,13 @@ var conditions = map[string]string{
         {"if": {"properties": {"method": {"const": "approximate"}}}, "then": {"required": ["note"]}},
         {"if": {"properties": {"method": {"const": "simulated"}}}, "then": {"required": ["confidence", "runs"]}}
       ]`,
+}
+
+// publishedNames are the definitions whose names are not those of their types.
+var publishedNames = map[string]string{
+	"simulation":     "verification",
+	"quantile_range": "range",
+	"measure_value":  "value",
 }
 
 // rule returns the constraint for a field with the given type and `schema` tag. It defines any structs in the type, and
@@ -220,11 +227,16 @@ func (s *schema) measures() {
     }`)
 }
 
-// fieldComments returns the trailing comment of every struct field in this package, keyed by "Type.Field".
+// fieldComments returns the trailing comment of every struct field in package report and its subpackages, keyed by
+// "package.Type.Field".
 func fieldComments(t *testing.T) map[string]string {
-	files, err := filepath.Glob("../report/*.go")
-	below, _ := filepath.Glob("../report/*/*.go")
-	files = append(files, below...)
+	var files []string
+	err := filepath.WalkDir("../report", func(file string, _ fs.DirEntry, err error) error {
+		if strings.HasSuffix(file, ".go") && !strings.HasSuffix(file, "_test.go") {
+			files = append(files, file)
+		}
+		return err
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -239,7 +251,8 @@ func fieldComments(t *testing.T) map[string]string {
 				if of, is := spec.Type.(*ast.StructType); is {
 					for _, f := range of.Fields.List {
 						for _, name := range f.Names {
-							comments[spec.Name.Name+"."+name.Name] = strings.TrimSpace(f.Comment.Text())
+							key := parsed.Name.Name + "." + spec.Name.Name + "." + name.Name
+							comments[key] = strings.TrimSpace(f.Comment.Text())
 						}
 					}
 				}
@@ -249,6 +262,3 @@ func fieldComments(t *testing.T) map[string]string {
 	}
 	return comments
 }
-
-// publishedNames are the definitions whose names are not those of their types.
-var publishedNames = map[string]string{"simulation": "verification", "quantile_range": "range", "measure_value": "value"}

@@ -13,7 +13,7 @@ import (
 // The first element of such a group gets the joint name, and the others are removed.
 //
 // split returns a pointer to an element's name, and a key for the rest of the element. Only elements with equal keys
-// are merged. mergeCopies modifies list and returns the shortened slice.
+// are merged. MergeCopies modifies list and returns the shortened slice.
 func MergeCopies[T any](list []T, split func(*T) (name *string, rest string)) []T {
 	names := make([]*string, len(list))
 	copies := map[string][]int{} // indexes of the elements that may be merged
@@ -48,7 +48,7 @@ func MergeCopies[T any](list []T, split func(*T) (name *string, rest string)) []
 	return kept
 }
 
-// MergeCopyRows merges the table rows that are equal except for the indexes in their first cell. See mergeCopies.
+// MergeCopyRows merges the table rows that are equal except for the indexes in their first cell. See MergeCopies.
 func MergeCopyRows(rows [][]string) [][]string {
 	return MergeCopies(rows, func(row *[]string) (name *string, rest string) {
 		cells := *row

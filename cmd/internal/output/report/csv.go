@@ -2,6 +2,7 @@ package report
 
 import (
 	"encoding/csv"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -10,9 +11,17 @@ import (
 	"nines/model"
 )
 
-// CSV returns the report as CSV, with one row for each measure of each target (a service or system). Simulated
-// distributions get more rows. Values are in base units, such as seconds, and unknown cells are empty.
+// CSV returns the table of scenarios as CSV if r has one, and otherwise the results of r.
 func (r *Report) CSV() string {
+	if len(r.Scenarios) > 0 {
+		return r.scenariosCSV()
+	}
+	return r.resultsCSV()
+}
+
+// resultsCSV returns the results with one row for each measure of each target (a service or system). Simulated
+// distributions get more rows. Values are in base units, such as seconds, and unknown cells are empty.
+func (r *Report) resultsCSV() string {
 	rows := [][]string{{
 		"name", "kind", "measure", "value", "unit", "method", "low", "high", "confidence", "at",
 		"complement", "complement_low", "complement_high", "bound",
@@ -21,19 +30,44 @@ func (r *Report) CSV() string {
 		// One row for each measure that has a finite value. Only simulated values have a confidence level.
 		for _, v := range res.ShownMeasures().Where(MeasureValue.Finite).Values() {
 			confidenceCell := numberIf(v.Confidence, v.Confidence != 0)
-			rows = append(rows, res.CsvRow(v, confidenceCell))
+			rows = append(rows, res.CSVRow(v, confidenceCell))
 		}
 		if res.Spread != nil { // the simulated distributions
 			rows = append(rows, r.spreadRows(&res)...)
 		}
 	}
-	return CsvText(rows)
+	return ToCSV(rows)
 }
 
-// CsvRow returns the CSV cells for one value of the target. The extra cells are inserted after the bounds.
-func (t Target) CsvRow(v model.Value, extra ...string) []string {
+// scenariosCSV returns the table of scenarios as CSV. It has the columns of the results, between those for the scenario
+// and for the verdict on the SLOs.
+func (r *Report) scenariosCSV() string {
+	rows := [][]string{{
+		"scenario", "name", "kind", "measure", "value", "unit", "method", "low", "high", "confidence", "at",
+		"complement", "complement_low", "complement_high", "bound", "slo",
+	}}
+	for _, s := range r.Scenarios {
+		rowOf := func(v model.Value) []string {
+			cells := s.CSVRow(v, numberIf(v.Confidence, v.Confidence != 0))
+			return slices.Concat([]string{s.Scenario}, cells, []string{string(s.SLO)})
+		}
+		for _, v := range s.Measures.Values() {
+			rows = append(rows, rowOf(v))
+		}
+		if s.Change != nil {
+			row := rowOf(s.Change.toModel())
+			row[slices.Index(rows[0], "measure")] = "downtime_change"
+			row[slices.Index(rows[0], "bound")] = ""
+			rows = append(rows, row)
+		}
+	}
+	return ToCSV(rows)
+}
+
+// CSVRow returns the CSV cells for one value of the target. The extra cells are inserted after the bounds.
+func (t Target) CSVRow(v model.Value, extra ...string) []string {
 	hasComplement := v.Measure.NearOne() // for a probability near 1, the useful digits are in 1 minus the value
-	row := []string{t.Name, t.Kind, string(v.Measure), Number(v.Value), v.Measure.Unit(), string(v.Method)}
+	row := []string{t.Name, t.Kind, string(v.Measure), CSVNumber(v.Value), v.Measure.Unit(), string(v.Method)}
 	row = append(row, numberIf(v.Low, v.Bounded), numberIf(v.High, v.Bounded))
 	row = append(row, extra...)
 	return append(row,
@@ -44,9 +78,9 @@ func (t Target) CsvRow(v model.Value, extra ...string) []string {
 		string(quantity.SideOf(v))) // set if the value is only an upper or a lower bound
 }
 
-// CsvText encodes rows as CSV, modifying them in place. It puts an apostrophe before any text that a spreadsheet would
+// ToCSV encodes rows as CSV, modifying them in place. It puts an apostrophe before any text that a spreadsheet would
 // treat as a formula.
-func CsvText(rows [][]string) string {
+func ToCSV(rows [][]string) string {
 	for _, row := range rows {
 		for i, text := range row {
 			_, err := strconv.ParseFloat(text, 64)
@@ -62,15 +96,15 @@ func CsvText(rows [][]string) string {
 	return b.String()
 }
 
-// Number formats x with the fewest digits that represent it exactly.
-func Number(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
+// CSVNumber formats x with the fewest digits that represent it exactly.
+func CSVNumber(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
 
 // finiteNumber formats x with the fewest digits that represent it exactly. It returns "" if x is infinite or NaN.
 func finiteNumber(x float64) string {
 	if !quantity.Finite(x) {
 		return ""
 	}
-	return Number(x)
+	return CSVNumber(x)
 }
 
 // numberIf returns finiteNumber(x) if applies is true, and otherwise "".
@@ -96,7 +130,7 @@ func (r *Report) spreadRows(res *Result) [][]string {
 	)
 	out := estimateRows{target: res.Target, simulation: r.Simulation}
 	for _, w := range res.Spread.Windows {
-		window := Number(w.Length)
+		window := CSVNumber(w.Length)
 		out.addStatistics("window_downtime", seconds, window, &w.Downtime)
 		out.addStatistics("window_outages", unitless, window, &w.Outages)
 		for _, l := range w.Limits { // Kept is the share of windows within the error budget
@@ -128,7 +162,7 @@ func (r *estimateRows) add(measure, unit, at string, simulated estimate) {
 	e := simulated.toModel()
 	r.rows = append(r.rows, []string{
 		r.target.Name, r.target.Kind, measure, finiteNumber(e.Value), unit, string(model.Simulated),
-		finiteNumber(e.Low), finiteNumber(e.High), Number(r.simulation.Confidence), at,
+		finiteNumber(e.Low), finiteNumber(e.High), CSVNumber(r.simulation.Confidence), at,
 		"", "", "", "", // no complement and no bound
 	})
 }

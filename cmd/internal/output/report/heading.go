@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
@@ -60,7 +59,8 @@ func (r *Report) Heading(shown []summary.Shown, approximate bool) (phrases []str
 		}
 		level, runs := r.simulationFacts(a.Simulated[0])
 		if len(a.Intervals) > 0 {
-			return append(r.InputPhrases(), exactness), IntervalLegend(lowestConfidence(a.Intervals)) + " (simulated, " + runs + ")"
+			legend = IntervalLegend(lowestConfidence(a.Intervals)) + " (simulated, " + runs + ")"
+			return append(r.InputPhrases(), exactness), legend
 		}
 		if a.Calculated {
 			return append(r.InputPhrases(), exactness, "partly simulated ("+level+" confidence, "+runs+")"), ""
@@ -129,7 +129,7 @@ func (r *Report) RunsAndSeed(s *Simulation) string {
 	if r.Command != "simulate" {
 		return seed
 	}
-	return phrase.Plural(s.Runs, "1 run, ", "%d runs, ") + seed
+	return quantity.Plural(s.Runs, "1 run, ", "%d runs, ") + seed
 }
 
 // ConfidenceText formats a confidence level from 0 to 1 as a percentage.

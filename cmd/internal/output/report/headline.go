@@ -3,7 +3,6 @@ package report
 import (
 	"slices"
 
-	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -142,21 +141,3 @@ func (r *Report) leadsWith(name string) bool {
 	choice := r.choice()
 	return !choice.Compares && choice.Lead.Name == name
 }
-
-// Names returns the labels of the report's model. Call it only after SetResults.
-func (r *Report) Names() *summary.Names {
-	if r.labels == nil {
-		r.labels = summary.NamesIn(r.System)
-		for i := range r.Results {
-			res := &r.Results[i]
-			r.labels.AddResult(res.Name, res.Title, res.causes())
-		}
-	}
-	return r.labels
-}
-
-// ServiceLabel returns the label of the named service, safe to print.
-func (r *Report) ServiceLabel(name string) string { return safe.Text(r.Names().Label(name)) }
-
-// EventLabel returns the label of an event, safe to print.
-func (r *Report) EventLabel(e model.Event) string { return safe.Text(r.Names().Event(e)) }

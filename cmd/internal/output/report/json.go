@@ -76,7 +76,7 @@ func (p *Params) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// Diagnostics is a list that is encoded as a JSON array of [diagnostic] objects.
+// Diagnostics is a list that is encoded as a JSON array of [Diagnostic] objects.
 type Diagnostics []model.Diagnostic
 
 // A Diagnostic is the JSON form of a model.Diagnostic. It leaves out the related position and the suggested edit.

@@ -25,7 +25,7 @@ func newLosses(losses []model.WriteLoss) []loss {
 	for _, l := range losses {
 		converted := loss{Kind: l.Kind, Mean: IfFinite(l.Mean()), Worst: IfFinite(l.Worst)}
 		if l.Rate != nil {
-			events := NewValue(*l.Rate)
+			events := NewMeasureValue(*l.Rate)
 			converted.Events = &events
 		}
 		out = append(out, converted)
@@ -33,8 +33,14 @@ func newLosses(losses []model.WriteLoss) []loss {
 	return out
 }
 
-// LossTables returns a table for each standby or store that can lose writes, and adds the rates to o.shownValues.
-func (o *Overview) LossTables() []layout.Block {
+// LossTables returns a table for each standby or store that can lose writes.
+func (r *Report) LossTables() []layout.Block {
+	o := overview{Report: r}
+	return o.lossTables()
+}
+
+// lossTables is like LossTables, and adds the rates to o.shownValues.
+func (o *overview) lossTables() []layout.Block {
 	var tables []layout.Block
 	for i := range o.Results {
 		res := &o.Results[i]

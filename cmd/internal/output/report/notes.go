@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -91,7 +91,7 @@ func (r *Report) LimitedNotes(notes []model.Diagnostic) layout.Block {
 	})
 	t := layout.Notes(firsts[:min(len(firsts), maxNotes)])
 	if more := len(notes) - len(t.Notes); more > 0 {
-		t.Footnotes = []string{phrase.Plural(more, "1 more note: see --all", "%d more notes: see --all")}
+		t.Footnotes = []string{quantity.Plural(more, "1 more note: see --all", "%d more notes: see --all")}
 	}
 	return t
 }
@@ -114,4 +114,9 @@ func (r *Report) WithPlaces(notes []model.Diagnostic) []model.Diagnostic {
 		merged = append(merged, note)
 	}
 	return merged
+}
+
+// ContainsMeasure reports whether list has an entry for the measure m of the given service.
+func ContainsMeasure(list []summary.Shown, service string, m model.Measure) bool {
+	return slices.ContainsFunc(list, func(v summary.Shown) bool { return v.Service == service && v.Measure == m })
 }

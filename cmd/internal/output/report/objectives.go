@@ -82,14 +82,16 @@ func (r Report) WithObjectives() Report {
 	return r
 }
 
-// JSON returns the report as JSON.
-func (r *Report) JSON() string { return ToJSON(r.withShownMeasures().WithObjectives()) }
+// JSONForm returns the value to encode as JSON: the report with its shown measures and its objectives.
+func (r *Report) JSONForm() any { return r.withShownMeasures().WithObjectives() }
 
-// SeparateObjectives undoes withObjectives in a report that was read from JSON.
+// SeparateObjectives undoes WithObjectives in a report that was read from JSON.
 func (r *Report) SeparateObjectives() {
 	for _, res := range r.Results {
 		if res.OwnMeasures != nil {
-			maps.DeleteFunc(res.Measures, func(m model.Measure, _ MeasureValue) bool { return !slices.Contains(res.OwnMeasures, m) })
+			maps.DeleteFunc(res.Measures, func(m model.Measure, _ MeasureValue) bool {
+				return !slices.Contains(res.OwnMeasures, m)
+			})
 		}
 		if res.isObjective() {
 			r.objectives = append(r.objectives, res)

@@ -41,8 +41,16 @@ func (r *Report) SetRisks(risks []summary.Risk, seed uint64) {
 	}
 }
 
-// RiskOf returns the missed windows and the pages of s.
-func (r *Report) RiskOf(s *slo) *summary.Risk {
+// RiskOf returns the missed windows and the pages of the SLO that q is the first requirement to state, or nil.
+func (r *Report) RiskOf(q *Requirement) *summary.Risk {
+	if s := r.sloOf(q); s != nil {
+		return r.sloRisk(s)
+	}
+	return nil
+}
+
+// sloRisk returns the missed windows and the pages of s.
+func (r *Report) sloRisk(s *slo) *summary.Risk {
 	risk := summary.Risk{Window: s.Window, Obstacle: s.Unknown, Subjects: s.Subjects}
 	if i := slices.IndexFunc(r.objectives, func(res Result) bool { return res.Name == s.Result }); i >= 0 {
 		risk.Values = r.objectives[i].Measures.Values()
@@ -52,15 +60,15 @@ func (r *Report) RiskOf(s *slo) *summary.Risk {
 
 // linesOf returns the lines that describe the missed windows and the pages of s; see summary.Risk.Lines.
 func (r *Report) linesOf(s *slo, showsWindows bool) []string {
-	lines := r.RiskOf(s).Lines(r.Detail(), showsWindows)
+	lines := r.sloRisk(s).Lines(r.Detail(), showsWindows)
 	for i := range lines {
 		lines[i] = safe.Text(lines[i])
 	}
 	return lines
 }
 
-// SloOf returns the SLO that q is the first requirement to state, or nil.
-func (r *Report) SloOf(q *Requirement) *slo {
+// sloOf returns the SLO that q is the first requirement to state, or nil.
+func (r *Report) sloOf(q *Requirement) *slo {
 	for i := range r.SLOs {
 		if s := &r.SLOs[i]; s.Name == q.Name && slices.Index(s.Requirements, q.Text) == 0 {
 			return s
@@ -76,7 +84,7 @@ func (r *Requirement) ShowsWindows() bool {
 
 // RiskLines returns the lines that a complete output shows below the requirement q.
 func (r *Report) RiskLines(q *Requirement) []string {
-	if s := r.SloOf(q); s != nil {
+	if s := r.sloOf(q); s != nil {
 		return r.linesOf(s, q.ShowsWindows())
 	}
 	return nil

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -16,7 +16,7 @@ const maxServiceRows = 13
 
 // serviceTable returns the overview's table of services, and adds its values to o.shownValues. A footnote counts the
 // services without a row. A terminal gets no table that would only repeat the summary.
-func (o *Overview) serviceTable() layout.Block {
+func (o *overview) serviceTable() layout.Block {
 	if o.tight && o.verification() != nil {
 		return layout.Block{} // The table of the cross-check lists the services.
 	}
@@ -30,13 +30,14 @@ func (o *Overview) serviceTable() layout.Block {
 		o.shownValues = append(o.shownValues, listed.valuesIn(columns)...)
 	}
 	if leftOut > 0 {
-		t.Footnotes = append(t.Footnotes, phrase.Plural(leftOut, "1 more service: see --all", "%d more services: see --all"))
+		footnote := quantity.Plural(leftOut, "1 more service: see --all", "%d more services: see --all")
+		t.Footnotes = append(t.Footnotes, footnote)
 	}
 	return t
 }
 
 // isUnlisted reports whether res belongs to a service that the overview only counts.
-func (o *Overview) isUnlisted(res *Result) bool {
+func (o *overview) isUnlisted(res *Result) bool {
 	return slices.Contains(o.choice().Unlisted, cmp.Or(res.ViewOf, res.Name))
 }
 
@@ -45,7 +46,7 @@ func (r *Report) hasRequirement(name string) bool {
 }
 
 // hasSLO reports whether a requirement limits the average downtime of the named service.
-func (o *Overview) hasSLO(name string) bool {
+func (o *overview) hasSLO(name string) bool {
 	return slices.ContainsFunc(o.Requirements, func(q Requirement) bool {
 		_, isSLO := o.errorBudget(&q)
 		return isSLO && q.Name == name
@@ -54,7 +55,7 @@ func (o *Overview) hasSLO(name string) bool {
 
 // listedResults returns a report with the results that get a row, and the number of services that get none. The rows
 // keep the order of the file, unless there are too many.
-func (o *Overview) listedResults() (listed *Report, leftOut int) {
+func (o *overview) listedResults() (listed *Report, leftOut int) {
 	const lead, required, other = 0, 1, 2
 	rank := func(res Result) int {
 		switch {
@@ -109,7 +110,7 @@ func (r *Report) withStoresFolded() *Report {
 
 // fittingColumns returns the columns of the table of services, starting with those of the main measure. It leaves out
 // the least important columns until the table fits.
-func (o *Overview) fittingColumns(listed *Report) []column {
+func (o *overview) fittingColumns(listed *Report) []column {
 	steady := append(columnsOf(model.LongRun), columnOf(model.MTTF))
 	if o.IsAboutPeriod() {
 		steady = append(steady, columnOf(model.Reliability), columnOf(model.IntervalAvailability))

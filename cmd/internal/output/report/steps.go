@@ -5,17 +5,7 @@ import (
 	"nines/model"
 )
 
-// Currency returns the currency of the model's prices, or "" if it has none.
-func (r *Report) Currency() string {
-	if r.System == nil || len(r.System.Targets) == 0 {
-		return ""
-	}
-	if money := r.System.Targets[0].Money; money != nil {
-		return money.Currency
-	}
-	return ""
-}
-
+// A Step is the JSON form of one change in a plan.
 type Step struct {
 	Change         model.Change `json:"change" schema:"change"`              // the kind of change
 	Text           string       `json:"text"`                                // the change, in words

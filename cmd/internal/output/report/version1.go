@@ -2,7 +2,6 @@ package report
 
 import (
 	"math"
-	"strings"
 
 	"nines/cmd/internal/judge"
 	"nines/model"
@@ -18,9 +17,6 @@ const (
 		"Availability, nines and downtime are not affected."
 	Version1Code = "N235"
 )
-
-// IsVersion1 reports whether a format version is 1.x.
-func IsVersion1(version string) bool { return strings.HasPrefix(version, "1.") }
 
 // NoteVersion1 returns list with an added note. The note warns that the result was saved in format version 1, which
 // counted a service as up while any request succeeded.
@@ -47,7 +43,7 @@ func (r *Report) Upgrade() {
 }
 
 // Upgrade converts measures from version 1 in place. The old availability becomes model.TimeUp, and `served` becomes
-// the new availability. upgrade reports whether the two values differ. It returns true if `served` is missing, and
+// the new availability. Upgrade reports whether the two values differ. It returns true if `served` is missing, and
 // false if there is no old availability.
 //
 // If the values differ, the measures that follow from the old availability, such as the downtime, are no longer valid.
@@ -145,12 +141,12 @@ func (r *Requirement) Upgrade() {
 	if r.Measure == string(model.Availability) {
 		r.Details = append(r.Details, "measured by time: the service counted as up while any request succeeded")
 	}
-	r.Measure = string(CurrentName(model.Measure(r.Measure)))
+	r.Measure = string(UpgradeMeasure(model.Measure(r.Measure)))
 }
 
-// CurrentName returns the current name of a measure of version 1. Its availability is now model.TimeUp, and its
+// UpgradeMeasure returns the current name of a measure of version 1. Its availability is now model.TimeUp, and its
 // `served` is now model.Availability. Other names are unchanged.
-func CurrentName(m model.Measure) model.Measure {
+func UpgradeMeasure(m model.Measure) model.Measure {
 	switch m {
 	case model.Availability:
 		return model.TimeUp

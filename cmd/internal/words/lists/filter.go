@@ -9,3 +9,14 @@ func Filter[T any](items []T, keep func(T) bool) (kept []T) {
 	}
 	return kept
 }
+
+// WithoutEmpty returns the texts that are not "".
+func WithoutEmpty(texts ...string) []string {
+	var kept []string
+	for _, text := range texts {
+		if text != "" {
+			kept = append(kept, text)
+		}
+	}
+	return kept
+}

@@ -159,10 +159,6 @@ func InNines(v model.Value) model.Value {
 	return v
 }
 
-// Written formats v for a table, in the unit of its measure. Unlike Shown, it never marks the value as approximate,
-// and it writes any interval as a confidence interval.
-func Written(v model.Value) string { return formatUnmarked(v) }
-
 // Results of model.Measure.Unit.
 const (
 	moneyUnit       = "money/mo"
@@ -359,3 +355,21 @@ func Low(v model.Value) string {
 
 // Narrow reports whether the interval of v is less than a millionth of its value, and so not worth showing.
 func Narrow(v model.Value) bool { return v.High-v.Low < 1e-6*math.Abs(v.Value) }
+
+// ThreeDigits rounds x, which must not be negative, to three significant digits.
+func ThreeDigits(x float64) float64 {
+	if x == 0 {
+		return 0
+	}
+	unit := math.Pow(10, math.Floor(math.Log10(x))-2) // the place value of the third digit
+	return math.Round(x/unit) * unit
+}
+
+// Plural chooses between two texts: one if n is 1, and many otherwise. It replaces any "%d" in the text with n.
+func Plural(n int, one, many string) string {
+	text := many
+	if n == 1 {
+		text = one
+	}
+	return strings.ReplaceAll(text, "%d", strconv.Itoa(n))
+}

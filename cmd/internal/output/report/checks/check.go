@@ -1,13 +1,17 @@
+// Package checks holds the output of `nines check`: the verdicts on the requirements of one or more models.
+//
+// It writes them as text and Markdown for people, and as JUnit XML, SARIF, GitHub annotations and a GitLab report for
+// CI systems.
 package checks
 
 import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -104,25 +108,26 @@ type Checks struct {
 	report.Header
 	Reports []Check `json:"reports"` // the output for each model or scenario
 
-	Rules []Rule `json:"-"`
+	Rules []Rule `json:"-"` // the kinds of diagnostics, for the formats that explain them
 }
 
-// NewChecks combines the checks in list. rules describes the kinds of diagnostics, for the formats that explain them.
-func NewChecks(list []Check, rules []Rule) *Checks {
+// New combines the checks in list. rules describes the kinds of diagnostics, for the formats that explain them.
+func New(list []Check, rules []Rule) *Checks {
 	return &Checks{Header: report.NewHeader("check"), Reports: list, Rules: rules}
 }
 
-// JSON writes the report of a single model by itself, and the reports of several models as a list.
-func (c *Checks) JSON() string {
+// JSONForm returns the value to encode as JSON: the report of a single model by itself, or the reports of several
+// models as a list.
+func (c *Checks) JSONForm() any {
 	out := *c
 	out.Reports = slices.Clone(c.Reports)
 	for i := range out.Reports {
 		out.Reports[i].Report = out.Reports[i].WithObjectives()
 	}
 	if len(out.Reports) == 1 {
-		return report.ToJSON(out.Reports[0])
+		return out.Reports[0]
 	}
-	return report.ToJSON(out)
+	return out
 }
 
 // A tally counts requirements by their status, the models with errors, and the warnings.
@@ -169,8 +174,8 @@ func (c *Checks) strict() bool { return len(c.Reports) > 0 && c.Reports[0].Stric
 // Wrong reports whether some model has errors and could not be checked.
 func (c *Checks) Wrong() bool { return c.tally().invalidModels > 0 }
 
-// Partial reports whether the check of some model was interrupted.
-func (c *Checks) Partial() bool {
+// partial reports whether the check of some model was interrupted.
+func (c *Checks) partial() bool {
 	return slices.ContainsFunc(c.Reports, func(m Check) bool { return m.Partial })
 }
 
@@ -189,7 +194,7 @@ func (c *Checks) status() model.Status {
 	switch {
 	case c.Wrong() || c.Unmet():
 		return model.Fail
-	case c.Undecided() || c.Partial():
+	case c.Undecided() || c.partial():
 		return model.Undecided
 	}
 	return model.Pass
@@ -204,16 +209,16 @@ func (t tally) text(strict bool) string {
 	var parts []string
 	switch count, word := t.Lead(); {
 	case t.Total() > 0:
-		parts = append(parts, count+phrase.Plural(t.Total(), " requirement ", " requirements ")+word)
+		parts = append(parts, count+quantity.Plural(t.Total(), " requirement ", " requirements ")+word)
 	case t.invalidModels == 0:
 		parts = append(parts, "No requirements to check")
 	}
 	parts = append(parts, t.Others()...)
 	if t.invalidModels > 0 {
-		parts = append(parts, phrase.Plural(t.invalidModels, "1 model has errors", "%d models have errors"))
+		parts = append(parts, quantity.Plural(t.invalidModels, "1 model has errors", "%d models have errors"))
 	}
 	if t.warnings > 0 {
-		text := phrase.Plural(t.warnings, "1 warning", "%d warnings")
+		text := quantity.Plural(t.warnings, "1 warning", "%d warnings")
 		if strict {
 			text += " (--strict fails on warnings)"
 		}

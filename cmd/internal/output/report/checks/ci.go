@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -42,12 +42,12 @@ var (
 	}
 )
 
-// Findings returns the errors, the warnings, and the missed and undecided requirements of all models, each once. With
+// findings returns the errors, the warnings, and the missed and undecided requirements of all models, each once. With
 // --strict, a warning becomes an error. File names are relative to the root of their git repository.
-func (c *Checks) Findings() []finding {
+func (c *Checks) findings() []finding {
 	var list []finding
 	for _, d := range c.diagnostics(model.Warning) {
-		f := finding{rule: d.Code, severity: model.Error, pos: d.Pos, text: phrase.SentenceOf(d)}
+		f := finding{rule: d.Code, severity: model.Error, pos: d.Pos, text: summary.SentenceOf(d)}
 		if d.Severity == model.Warning && !c.strict() {
 			f.severity = model.Warning
 		}
@@ -77,7 +77,7 @@ func findingOf(r *report.Requirement, scenario string) finding {
 		rule:     unmetRule.ID,
 		severity: model.Error,
 		pos:      model.Pos(r.Position),
-		text:     sentence(r, scenario),
+		text:     verdictSentence(r, scenario),
 		subject:  findingSubject(r, scenario),
 	}
 	if r.Status == model.Undecided {
@@ -127,7 +127,7 @@ func (c *Checks) GitHub() string {
 	data := strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
 	property := strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
 	titles := map[string]string{unmetRule.ID: unmetRule.Title, undecidedRule.ID: undecidedRule.Title}
-	for _, f := range c.Findings() {
+	for _, f := range c.findings() {
 		properties := []string{"title=" + property.Replace(cmp.Or(titles[f.rule], "nines "+f.rule))}
 		if f.pos.Line > 0 && f.pos.File != "-" { // "-" is the standard input
 			properties = append(properties,
@@ -145,8 +145,8 @@ func (c *Checks) GitHub() string {
 
 // GitLab writes a GitLab Code Quality report.
 func (c *Checks) GitLab() string {
-	findings := c.Findings()
-	prints := Fingerprints(findings)
+	findings := c.findings()
+	prints := fingerprints(findings)
 	type (
 		lines struct {
 			Begin int `json:"begin"`
@@ -177,9 +177,9 @@ func (c *Checks) GitLab() string {
 	return report.ToJSON(list)
 }
 
-// Fingerprints returns an identifier for each finding: a hash of its rule, file and subject, and of its position among
+// fingerprints returns an identifier for each finding: a hash of its rule, file and subject, and of its position among
 // the findings that share all three. It stays the same when lines move or messages are reworded.
-func Fingerprints(findings []finding) []string {
+func fingerprints(findings []finding) []string {
 	seen := map[string]int{}
 	prints := make([]string, len(findings))
 	for k, f := range findings {

@@ -5,9 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
-	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
@@ -16,7 +14,7 @@ import (
 // each requirement is a test case. A missed requirement is a failure, and an undecided one is an error. Times and dates
 // are left out, so the same result always gives the same bytes.
 type (
-	JunitSuites struct {
+	junitSuites struct {
 		XMLName  xml.Name     `xml:"testsuites"`
 		Name     string       `xml:"name,attr"`
 		Tests    int          `xml:"tests,attr"`
@@ -51,9 +49,9 @@ type (
 
 // JUnit returns the result of the check as a JUnit XML document.
 func (c *Checks) JUnit() string {
-	all := JunitSuites{Name: "nines"}
+	all := junitSuites{Name: "nines"}
 	for i := range c.Reports {
-		s := c.Reports[i].JUnit()
+		s := c.Reports[i].junitSuite()
 		all.Tests += s.Tests
 		all.Failures += s.Failures
 		all.Errors += s.Errors
@@ -66,15 +64,15 @@ func (c *Checks) JUnit() string {
 	return xml.Header + string(text) + "\n"
 }
 
-// JUnit returns the test suite for one model. It has a test case for each requirement, and one for each error in the
-// model. With --strict, each warning is a failed test case. Otherwise the warnings go to the suite's system-err.
-func (c *Check) JUnit() junitSuite {
+// junitSuite returns the test suite for one model. It has a test case for each requirement, and one for each error in
+// the model. With --strict, each warning is a failed test case. Otherwise the warnings go to the suite's system-err.
+func (c *Check) junitSuite() junitSuite {
 	s := junitSuite{Name: strings.Join(c.InputPhrases(), ", "), Out: strings.Join(c.headerPhrases(), " · ")}
 	if c.File != "-" { // "-" is the standard input
 		s.File = safe.Text(c.File)
 	}
 	for i := range c.Requirements {
-		s.add(JUnit(&c.Requirements[i], s.Name))
+		s.add(newJUnitCase(&c.Requirements[i], s.Name))
 	}
 	var warnings []string
 	for _, d := range c.Diagnostics {
@@ -96,14 +94,14 @@ func (c *Check) JUnit() junitSuite {
 	return s
 }
 
-// JUnit returns the test case for a requirement in the given suite.
+// newJUnitCase returns the test case for a requirement in the given suite.
 // A missed requirement is a failure, and an undecided one is an error. A met one passes, with its value as the output.
-func JUnit(r *report.Requirement, suite string) junitCase {
+func newJUnitCase(r *report.Requirement, suite string) junitCase {
 	test := junitCase{Name: r.DisplayText(), Class: suite}
 	// The text has the statement, the measured value with its details, and the position in the model.
 	lines := slices.Concat([]string{safe.Text(r.Text)}, valueAndDetails(r))
 	lines = append(lines, safe.Text(model.Pos(r.Position).String()))
-	problem := &junitProblem{Message: message(r), Text: strings.Join(lines, "\n")}
+	problem := &junitProblem{Message: messageOf(r), Text: strings.Join(lines, "\n")}
 	switch r.Status {
 	case model.Fail:
 		problem.Type = "requirement"
@@ -127,37 +125,4 @@ func (s *junitSuite) add(c junitCase) {
 	if c.Error != nil {
 		s.Errors++
 	}
-}
-
-// valueAndDetails returns the lines to print beside the requirement: its measured value, and then its details. The
-// lines are safe to display.
-func valueAndDetails(r *report.Requirement) []string {
-	return append([]string{safe.Text(r.Measured)}, r.CleanDetails()...)
-}
-
-// message joins the measured value, the details and the assumptions of the fix into sentences on one line, for formats
-// that have a single message.
-func message(r *report.Requirement) string {
-	lines := valueAndDetails(r)
-	if assumptions := report.FixAssumptions(r); assumptions != "" {
-		lines = append(lines, assumptions)
-	}
-	// Capitalize every sentence but the first, which may follow a colon.
-	for i := 1; i < len(lines); i++ {
-		lines[i] = phrase.UpperFirst(lines[i])
-	}
-	for i := range lines {
-		lines[i] = strings.TrimSuffix(lines[i], ".") + "."
-	}
-	return strings.Join(lines, " ")
-}
-
-// sentence returns the requirement with its verdict and its message, as in "shop.mttf >= 1y is missed: ...". It names
-// the scenario after the verdict, unless that is "".
-func sentence(r *report.Requirement, scenario string) string {
-	text := r.DisplayText() + " is " + verdict.StatusWord(r.Status)
-	if scenario != "" {
-		text += " in scenario " + safe.Text(scenario)
-	}
-	return text + ": " + message(r)
 }

@@ -11,7 +11,7 @@ import (
 
 // SARIF writes the findings for code scanners, in the Static Analysis Results Interchange Format 2.1.0 (OASIS 2020).
 func (c *Checks) SARIF() string {
-	findings := c.Findings()
+	findings := c.findings()
 	// Describe only the rules that have findings.
 	rules := []sarifRule{}
 	for _, r := range slices.Concat(c.Rules, []Rule{unmetRule, undecidedRule}) {
@@ -27,7 +27,7 @@ func (c *Checks) SARIF() string {
 	run := sarifRun{ColumnKind: "unicodeCodePoints", Results: []sarifResult{}}
 	run.Tool.Driver.Name = "nines"
 	run.Tool.Driver.Rules = rules
-	prints := Fingerprints(findings) // identifiers by which a scanner recognizes a finding after lines have moved
+	prints := fingerprints(findings) // identifiers by which a scanner recognizes a finding after lines have moved
 	for k, f := range findings {
 		run.Results = append(run.Results, sarifResult{
 			RuleID:    f.rule,

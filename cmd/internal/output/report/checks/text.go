@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -267,7 +266,7 @@ func (c *Checks) Markdown() string {
 		b.WriteString("\n")
 		for _, d := range list {
 			place := layout.EscapeMarkdown(d.Pos.String())
-			fmt.Fprintf(&b, "- %s %s %s: %s\n", d.Severity, d.Code, place, layout.EscapeMarkdown(phrase.SentenceOf(d)))
+			fmt.Fprintf(&b, "- %s %s %s: %s\n", d.Severity, d.Code, place, layout.EscapeMarkdown(summary.SentenceOf(d)))
 		}
 	}
 	return b.String()

@@ -7,9 +7,10 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -41,7 +42,7 @@ func (d *Diff) Markdown() string {
 	alerts = append(d.caveats(), alerts...)
 	for _, condition := range d.Failed {
 		const maxWidth = 200 // a condition can name hundreds of requirements
-		alerts = append(alerts, report.Shortened(failedText(condition), maxWidth))
+		alerts = append(alerts, layout.Shortened(failedText(condition), maxWidth))
 	}
 	for _, condition := range d.Undecided {
 		alerts = append(alerts, "Cannot decide --fail-if: "+condition)
@@ -55,7 +56,7 @@ func (d *Diff) Markdown() string {
 	if why := d.reason(); why != "" && overall != neutral {
 		fmt.Fprintf(&b, "\n**Why:** %s\n", why)
 	}
-	if others := phrase.WithoutEmpty(append(d.requiredServiceLines(lines), d.costChange())...); len(others) > 0 {
+	if others := lists.WithoutEmpty(append(d.requiredServiceLines(lines), d.costChange())...); len(others) > 0 {
 		b.WriteString("\n")
 		for _, line := range others {
 			fmt.Fprintf(&b, "- %s\n", layout.EscapeMarkdown(line))
@@ -165,7 +166,7 @@ func (d *Diff) resultsCaption(e sortedEffects) string {
 	if others == 0 {
 		return "All results"
 	}
-	return "All results: " + phrase.Plural(others, "1 other service is affected", "%d other services are affected")
+	return "All results: " + quantity.Plural(others, "1 other service is affected", "%d other services are affected")
 }
 
 // fold writes some blocks to b as a collapsed section. It writes nothing if they are all empty.

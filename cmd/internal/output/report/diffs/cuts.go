@@ -8,11 +8,11 @@ import (
 
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -147,7 +147,8 @@ func (d *Diff) singlePointText(c cutChange, scope string) string {
 	event := c.labels()[0]
 	switch {
 	case inBothVersions:
-		return fmt.Sprintf("%s%s: %s (affects %s of requests)", phrase.UpperFirst(c.noun()), scope, event, c.failingChange())
+		return fmt.Sprintf("%s%s: %s (affects %s of requests)",
+			summary.UpperFirst(c.noun()), scope, event, c.failingChange())
 	case c.Like != "":
 		relation := "not a new dependency"
 		if c.isFurtherReplica() {
@@ -156,7 +157,7 @@ func (d *Diff) singlePointText(c cutChange, scope string) string {
 			relation = "in place of " + c.Replaces
 		}
 		return fmt.Sprintf("%s%s: %s (%s, affects %s of requests)",
-			phrase.UpperFirst(c.noun()), scope, event, relation, quantity.ShortShare(model.ProbOf(c.Failing)))
+			summary.UpperFirst(c.noun()), scope, event, relation, quantity.ShortShare(model.ProbOf(c.Failing)))
 	case c.How != howAppears:
 		return fmt.Sprintf("No longer a %s%s: %s", c.noun(), scope, event)
 	}
@@ -188,8 +189,8 @@ func (c cutChange) failingChange() string {
 }
 
 // combinationsTable returns a table of the cut sets of several events that appear, disappear or change. Without --all
-// it leaves out those that cause less than minShare of the service's unavailability, except in a fault tree. Without
-// --all it also lists at most maxCutChanges sets for each service and kind of change.
+// it leaves out those that cause less than report.MinShare of the service's unavailability, except in a fault tree.
+// Without --all it also lists at most maxCutChanges sets for each service and kind of change.
 func (d *Diff) combinationsTable() layout.Block {
 	t := layout.Block{Align: "lllrr", Head: []string{"SERVICE", "CHANGE", "FAILURES", "PROBABILITY", "DOWN/YEAR"}}
 	unavailability := map[string]float64{} // by service, the higher of the old and new values
@@ -204,7 +205,7 @@ func (d *Diff) combinationsTable() layout.Block {
 			continue
 		}
 		// The unavailability that a set causes is its probability times the share of requests that it makes fail.
-		// The set is negligible if that is less than minShare of the service's unavailability.
+		// The set is negligible if that is less than report.MinShare of the service's unavailability.
 		negligible := !d.New.FaultTree && c.Probability != nil &&
 			*c.Probability*c.Failing < report.MinShare*unavailability[c.Name]
 		if negligible && !d.Complete {

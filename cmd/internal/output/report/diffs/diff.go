@@ -1,3 +1,8 @@
+// Package diffs holds the output of `nines diff`: how the statements, results, requirements and cut sets of a model
+// differ between two versions.
+//
+// Package judge decides what has changed. This package describes the changes, as text or as a comment for a pull
+// request.
 package diffs
 
 import (
@@ -167,16 +172,16 @@ func (c *resultChange) clearChange() float64 {
 	if c.isRedefined(model.Downtime) {
 		return 0
 	}
-	if c.Downtime == nil || c.Interval == nil && !Moved(c.Before, c.After, model.Unavailability) {
+	if c.Downtime == nil || c.Interval == nil && !hasMoved(c.Before, c.After, model.Unavailability) {
 		return 0
 	}
 	return *c.Downtime
 }
 
-// NewDiff reports on two versions of a model. changes lists the statements that differ between them. The result has the
+// New reports on two versions of a model. changes lists the statements that differ between them. The result has the
 // services of the new version in their order, and then those that were removed. The headline services, which the
 // summary is about, come from the new version.
-func NewDiff(before, after *checks.Check, changes []Change, judged *judge.Changes) *Diff {
+func New(before, after *checks.Check, changes []Change, judged *judge.Changes) *Diff {
 	side := func(s *checks.Check) diffSide {
 		return diffSide{Input: s.Input, Currency: s.Currency(), FaultTree: s.FaultTree}
 	}
@@ -273,7 +278,7 @@ func (c *resultChange) compare(was, is report.Measures, edited bool) {
 		c.How = howUnknown
 	}
 	for _, m := range model.ResultMeasures() {
-		if Moved(was, is, m) {
+		if hasMoved(was, is, m) {
 			c.How = howChanged
 			break
 		}
@@ -309,7 +314,9 @@ func (c *resultChange) setDowntime(effect judge.Effect) {
 	}
 	c.Downtime = &change.Value
 	if judge.Compare(before, after, nil).Precise {
-		c.Nines = report.IfFinite(math.Log10(c.Before[model.Unavailability].Value) - math.Log10(c.After[model.Unavailability].Value))
+		downBefore := c.Before[model.Unavailability].Value
+		downAfter := c.After[model.Unavailability].Value
+		c.Nines = report.IfFinite(math.Log10(downBefore) - math.Log10(downAfter))
 	}
 }
 
@@ -325,9 +332,9 @@ func (d *Diff) yearOf(name string) float64 {
 	return model.Year
 }
 
-// Moved reports whether the measure m has changed by more than its error between the old values (was) and the new ones
-// (is), or is known in only one of them. For a probability near 1, a change of the complement counts too.
-func Moved(was, is report.Measures, m model.Measure) bool {
+// hasMoved reports whether the measure m has changed by more than its error between the old values (was) and the new
+// ones (is), or is known in only one of them. For a probability near 1, a change of the complement counts too.
+func hasMoved(was, is report.Measures, m model.Measure) bool {
 	a, knownBefore := was.Find(m)
 	b, knownAfter := is.Find(m)
 	if !knownBefore || !knownAfter {

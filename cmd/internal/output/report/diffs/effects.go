@@ -10,7 +10,6 @@ import (
 
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -193,7 +192,7 @@ func (d *Diff) changesVisibly(c *resultChange) bool {
 	}
 	was, is := c.shownMeasures()
 	for _, m := range d.mainMeasures() {
-		if Moved(was, is, m) && was.Text(m) != is.Text(m) {
+		if hasMoved(was, is, m) && was.Text(m) != is.Text(m) {
 			return true
 		}
 	}
@@ -240,7 +239,7 @@ func (d *Diff) otherRows(c *resultChange) []measureRow {
 			was.Text(m) == was.Text(model.Outages) && is.Text(m) == is.Text(model.Outages)
 		// An Implied measure is derived from the downtime or from another measure, so its change shows there.
 		redundant := slices.Contains(main, m) || m.Implied() || repeatsOutages
-		visiblyChanged := Moved(was, is, m) && was.Text(m) != is.Text(m)
+		visiblyChanged := hasMoved(was, is, m) && was.Text(m) != is.Text(m)
 		if visiblyChanged && !redundant {
 			row := d.newMeasureRow(m, was, is)
 			if c.isRedefined(m) {
@@ -398,13 +397,13 @@ func (d *Diff) effectBlocks(e sortedEffects, width int) []layout.Block {
 	unknown := footnote("Too imprecise to compare", e.unknown)
 	skipped := footnote("Not compared (see --all)", d.Skipped)
 	if blocks == nil {
-		return []layout.Block{layout.Paragraphs(phrase.WithoutEmpty(minor, unknown, skipped)...)}
+		return []layout.Block{layout.Paragraphs(lists.WithoutEmpty(minor, unknown, skipped)...)}
 	}
 	unmeasured := footnote("No measurable change "+boundText(e.bound), e.unmeasured)
 	slight := footnote("Almost unchanged", e.slight)
 	unchanged := footnote("Unchanged", e.unchanged)
 	last := &blocks[len(blocks)-1]
-	last.Footnotes = append(last.Footnotes, phrase.WithoutEmpty(minor, unknown, unmeasured, slight, unchanged, skipped)...)
+	last.Footnotes = append(last.Footnotes, lists.WithoutEmpty(minor, unknown, unmeasured, slight, unchanged, skipped)...)
 	return blocks
 }
 
@@ -450,7 +449,7 @@ func (d *Diff) restBlock(list []*resultChange) layout.Block {
 	t := layout.Block{Kind: layout.InlineKind, Head: []string{"", "BEFORE", "AFTER", "DOWNTIME/YEAR"}, Align: "lrrr"}
 	more := len(list) - maxEffectRows
 	if more > 0 && !d.Complete {
-		t.Footnotes = []string{phrase.Plural(more, "1 more service: see --all", "%d more services: see --all")}
+		t.Footnotes = []string{quantity.Plural(more, "1 more service: see --all", "%d more services: see --all")}
 		list = list[:maxEffectRows]
 	}
 	for _, c := range list {

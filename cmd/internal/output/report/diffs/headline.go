@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
@@ -54,27 +53,27 @@ func (d *Diff) caveats() (lines []string) {
 // headlines returns a line for each way in which verdicts change, and the direction of the change.
 func (v verdictChanges) headlines() (lines []string, overall trend) {
 	if n := len(v.missed); n > 0 {
-		lines = append(lines, phrase.Plural(n,
+		lines = append(lines, quantity.Plural(n,
 			"1 requirement was met and is now missed", "%d requirements were met and are now missed"))
 		overall = worse
 	}
 	if n := len(v.undecided); n > 0 {
-		lines = append(lines, phrase.Plural(n,
+		lines = append(lines, quantity.Plural(n,
 			"1 requirement was met and is now undecided", "%d requirements were met and are now undecided"))
 		overall = worse
 	}
 	if n := len(v.missedByMore); n > 0 {
-		lines = append(lines, phrase.Plural(n,
+		lines = append(lines, quantity.Plural(n,
 			"1 requirement was not met and is now missed by more",
 			"%d requirements were not met and are now missed by more"))
 		overall = worse
 	}
 	if n := len(v.addedUnmet); n > 0 {
-		lines = append(lines, phrase.Plural(n, "1 new requirement is not met", "%d new requirements are not met"))
+		lines = append(lines, quantity.Plural(n, "1 new requirement is not met", "%d new requirements are not met"))
 		overall = worse
 	}
 	if n := len(v.met); n > 0 {
-		lines = append(lines, phrase.Plural(n, "1 more requirement is now met", "%d more requirements are now met"))
+		lines = append(lines, quantity.Plural(n, "1 more requirement is now met", "%d more requirements are now met"))
 		overall = max(overall, better) // worse takes precedence
 	}
 	return lines, overall
@@ -236,7 +235,7 @@ func (c *resultChange) addedRisk(m model.Measure) float64 {
 	if !knownBefore || !knownAfter {
 		return 0
 	}
-	withinError := !Moved(c.Before, c.After, m)
+	withinError := !hasMoved(c.Before, c.After, m)
 	looksTheSame := quantity.Full.Shown(was) == quantity.Full.Shown(is)
 	if withinError || looksTheSame {
 		return 0
@@ -331,7 +330,7 @@ func (d *Diff) noChangeText() string {
 		if c.isRedefined(m) && !isView {
 			return fmt.Sprintf("%s: the effect on %s is unknown", d.serviceLabel(c.Name), m)
 		}
-		moved := Moved(c.Before, c.After, m)
+		moved := hasMoved(c.Before, c.After, m)
 		if c.Downtime != nil {
 			hasSlightChange = hasSlightChange || moved || m == model.Availability && c.clearChange() != 0
 			continue
@@ -404,7 +403,7 @@ func (d *Diff) costChange() string {
 	case saved > 0:
 		extraPerYear := extra * model.Year / model.Month
 		hoursSaved := saved / 3600
-		breakEven := phrase.ThreeDigits(extraPerYear / hoursSaved)
+		breakEven := quantity.ThreeDigits(extraPerYear / hoursSaved)
 		return fmt.Sprintf("Costs %s more per month, which pays off if downtime costs over %s per hour",
 			money(extra), money(breakEven))
 	}

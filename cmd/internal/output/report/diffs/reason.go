@@ -10,7 +10,6 @@ import (
 
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
@@ -301,5 +300,5 @@ func replicaPhrase(event string) string {
 // inlineCode returns text as a short code span outside a table, where a bar needs no backslash.
 func inlineCode(text string) string {
 	const widest = 48
-	return strings.ReplaceAll(layout.CodeSpan(report.Shortened(text, widest)), `\|`, "|")
+	return strings.ReplaceAll(layout.CodeSpan(layout.Shortened(text, widest)), `\|`, "|")
 }

@@ -8,11 +8,11 @@ import (
 
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/report/checks"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
@@ -157,10 +157,11 @@ func (d *Diff) requirementBlocks(width int) []layout.Block {
 		}
 	}
 	if missed != nil {
-		blocks = append(blocks, layout.Paragraphs("Still missed: "+strings.Join(lists.Few(missed, report.MaxNames), "; ")+" (see --all)."))
+		listed := strings.Join(lists.Few(missed, report.MaxNames), "; ")
+		blocks = append(blocks, layout.Paragraphs("Still missed: "+listed+" (see --all)."))
 	}
 	if undecided > 0 {
-		text := phrase.Plural(undecided, "1 requirement is undecided", "%d requirements are undecided")
+		text := quantity.Plural(undecided, "1 requirement is undecided", "%d requirements are undecided")
 		blocks = append(blocks, layout.Paragraphs(text+" (see --all)."))
 	}
 	return blocks

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -100,8 +99,8 @@ const listedOutages = 6
 // Document lays out the totals, the lists of outages, the diagnoses and the notes. It shows only the first result.
 func (r *Replay) Document(int) *layout.Document {
 	res := &r.Results[0]
-	faults := phrase.Plural(r.Faults, "1 fault", "%d faults") + " in " + quantity.Duration(r.Length)
-	header := append(r.InputPhrases(), safe.Text(res.Name), faults, phrase.Plural(r.Runs, "1 run", "%d runs"))
+	faults := quantity.Plural(r.Faults, "1 fault", "%d faults") + " in " + quantity.Duration(r.Length)
+	header := append(r.InputPhrases(), safe.Text(res.Name), faults, quantity.Plural(r.Runs, "1 run", "%d runs"))
 	if _, offset := r.From.Zone(); offset != 0 {
 		header = append(header, "times in UTC"+r.From.Format("-07:00"))
 	}
@@ -192,7 +191,7 @@ func (res *ReplayResult) totals() layout.Block {
 // caption gives the number of all outages, formatted with singular or pluralFormat, and their total downtime. If some
 // outages are mismatched only in size, a column headed counterpart gives the downtime of the other side.
 func (r *Replay) outages(all []ReplayOutage, singular, pluralFormat, counterpart string) layout.Block {
-	t := layout.Block{Caption: []string{phrase.Plural(len(all), singular, pluralFormat)}, Align: "lrrl"}
+	t := layout.Block{Caption: []string{quantity.Plural(len(all), singular, pluralFormat)}, Align: "lrrl"}
 	if len(all) == 0 {
 		return t
 	}
@@ -206,7 +205,7 @@ func (r *Replay) outages(all []ReplayOutage, singular, pluralFormat, counterpart
 		slices.SortStableFunc(shown, func(a, b ReplayOutage) int { return cmp.Compare(b.Downtime, a.Downtime) })
 		shown = shown[:listedOutages]
 		slices.SortFunc(shown, func(a, b ReplayOutage) int { return cmp.Compare(a.Start, b.Start) })
-		t.Footnotes = []string{phrase.Plural(more, "1 smaller outage: see --all", "%d smaller outages: see --all")}
+		t.Footnotes = []string{quantity.Plural(more, "1 smaller outage: see --all", "%d smaller outages: see --all")}
 	}
 	t.Head = []string{"START", "LENGTH", "DOWNTIME", "FAULTS"}
 	for _, o := range shown {

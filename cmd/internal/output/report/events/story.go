@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -180,7 +179,7 @@ func (r *Story) totals() (lines []string) {
 	for _, s := range r.Results {
 		text := "never down"
 		if s.Outages > 0 || s.Downtime > 0 {
-			outages := phrase.Plural(s.Outages, "1 outage", "%d outages")
+			outages := quantity.Plural(s.Outages, "1 outage", "%d outages")
 			shareDown := model.ProbOf(s.Downtime / r.Length)
 			availability := quantity.Share(shareDown.Not())
 			text = fmt.Sprintf("%s, %s of downtime, %s available", outages, quantity.Duration(s.Downtime), availability)
@@ -211,7 +210,7 @@ func (r *Story) Text(style layout.Style) string {
 		style.WriteParagraph(&b, " ", text, style.Plain)
 	}
 	if others > 0 {
-		count := phrase.Plural(others, "1 other event", "%d other events")
+		count := quantity.Plural(others, "1 other event", "%d other events")
 		fmt.Fprintf(&b, " %s\n", style.Dim.Render(count+" caused no outage. --trace FILE lists every event."))
 	}
 	return b.String()
@@ -271,12 +270,12 @@ func (r *Story) CSV() string {
 			} else if e.isOutageEnd() {
 				up = append(up, e.Name)
 			}
-			failing = append(failing, e.Name+"="+report.Number(e.Failing))
+			failing = append(failing, e.Name+"="+report.CSVNumber(e.Failing))
 		}
 		rows = append(rows, []string{
-			report.Number(h.Time), h.Name, h.Cause, h.What, incident,
+			report.CSVNumber(h.Time), h.Name, h.Cause, h.What, incident,
 			strings.Join(down, " "), strings.Join(up, " "), strings.Join(failing, " "),
 		})
 	}
-	return report.CsvText(rows)
+	return report.ToCSV(rows)
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -44,7 +43,7 @@ func (v TargetView) FixesAndRemarks() (t layout.Block, unlisted []string) {
 		return layout.Paragraphs(unfixed...), unlisted
 	}
 	if len(fixes.helpful) == 0 {
-		return layout.Paragraphs(phrase.WithoutEmpty(v.noFixesReason())...), unlisted
+		return layout.Paragraphs(lists.WithoutEmpty(v.noFixesReason())...), unlisted
 	}
 
 	t = layout.Block{Align: "lrrrr", Head: []string{"FIX", "SAVES/YEAR", "SHARE", "NINES AFTER", "IF PERFECT"}}
@@ -165,7 +164,7 @@ func (v TargetView) unlistedFixes(fixes classifiedFixes) []string {
 		lines = append(lines, "Not recommended: "+action+".")
 	}
 	if len(v.Open) > 0 && !v.FaultTree { // Open has the fixes whose effect is unknown
-		lines = append(lines, LeftOutText(&v.Explained.Report, v.Open))
+		lines = append(lines, LeftOutText(&v.Report, v.Open))
 	}
 	return lines
 }
@@ -181,7 +180,7 @@ func (v TargetView) noiseText(fixes []model.Improvement) string {
 	}
 	limit := quantity.Duration(most)
 	return "Within the noise of the simulation (a saving of at most " + limit + " per year, and perhaps none): " +
-		fewActions(&v.Explained.Report, fixes) + "."
+		fewActions(&v.Report, fixes) + "."
 }
 
 // LeftOutText returns a sentence that names the given changes, whose effect is unknown.
@@ -296,7 +295,7 @@ func (v TargetView) ifPerfect(i model.Improvement) string {
 	return ""
 }
 
-// NoFlagHint is the flagHint of adviceAssumptions for a command that has no flag to set the failover time.
+// NoFlagHint is the flagHint of AdviceAssumptions for a command that has no flag to set the failover time.
 const NoFlagHint = ""
 
 // AdviceAssumptions returns a list with one sentence that says what the results of some fixes assume, or nil if they

@@ -240,7 +240,7 @@ func (v TargetView) unlistedSinglePoints(rows []summary.Cause) []string {
 	}
 	var labels []string
 	for _, s := range summary.SinglePoints(v.Explanation) {
-		if s.Cause == moduleCause { // singlePointsRemark reports these
+		if s.Cause == moduleCause { // SinglePointsRemark reports these
 			continue
 		}
 		name := s.Name
@@ -340,14 +340,13 @@ func (v TargetView) OutageCauses() layout.Block {
 		return layout.Block{}
 	}
 	t := layout.Block{Align: "lrr", Head: []string{"CAUSE", "STARTS", "ENDS"}}
-	causes := report.ByFrequency(report.NewDistributions(v.Spread).Causes)
+	causes := report.OutageCauses(v.Spread)
 	if v.shortensList(len(causes)) {
 		t.Footnotes = append(t.Footnotes, fmt.Sprintf("and %d more (--all lists them)", len(causes)-summary.MaxCauses))
 		causes = causes[:summary.MaxCauses]
 	}
 	for _, c := range causes {
-		label := v.EventLabel(model.Event{Name: c.Name, Cause: c.Cause})
-		t.Rows = append(t.Rows, []string{label, report.ShareOfOutages(c.Begins), report.ShareOfOutages(c.Ends)})
+		t.Rows = append(t.Rows, []string{v.EventLabel(c.Event), c.Begins, c.Ends})
 	}
 	t.Footnotes = append(t.Footnotes, "STARTS is the share of outages that begin with this failure. "+
 		"ENDS is the share that end with its recovery, or with the end of this failover.")
@@ -389,15 +388,15 @@ func (v TargetView) lossOutcome(l model.Loss) string {
 	return text
 }
 
-// OverloadTable returns the table "Over capacity". Each row names something that can be overloaded, the share of time that
-// it is, and the failures that are each enough to overload it.
+// OverloadTable returns the table "Over capacity". Each row names something that can be overloaded, the share of time
+// that it is, and the failures that are each enough to overload it.
 func (v TargetView) OverloadTable() layout.Block {
 	t := layout.Block{Align: "lrl", Head: []string{"OVERLOADED", "SHARE OF TIME", "ONE FAILURE IS ENOUGH"}}
 	for _, o := range v.Overloads {
 		if len(o.Alone) == 0 && v.probabilityText(o.Probability) == "" {
 			continue
 		}
-		enoughAlone := eventLabels(&v.Explained.Report, o.Alone)
+		enoughAlone := eventLabels(&v.Report, o.Alone)
 		// Merge labels such as web[1] and web[2] into web[1..2].
 		wholeLabelIsName := func(label *string) (name *string, rest string) { return label, "" }
 		labels := report.MergeCopies(enoughAlone, wholeLabelIsName)

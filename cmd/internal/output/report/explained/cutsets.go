@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
@@ -68,7 +67,7 @@ func (v TargetView) cutGroupTable(groups []cutGroup) layout.Block {
 // wantsCutSets reports whether the user asked for cut sets, directly or with --all.
 func (v TargetView) wantsCutSets() bool { return v.CutsAsked || v.Complete }
 
-// listedCutGroups returns the groups of cut sets that get a row in jointCutSets, at most v.Rows of them.
+// listedCutGroups returns the groups of cut sets that get a row in JointCutSets, at most v.Rows of them.
 // It leaves out the groups that cause a negligible share of v.Down, unless the user asked for cut sets.
 func (v TargetView) listedCutGroups() []cutGroup {
 	joint := v.Cuts.Joint
@@ -78,7 +77,7 @@ func (v TargetView) listedCutGroups() []cutGroup {
 	}
 	truncated := v.jointCutSetCount().Cmp(big.NewInt(int64(len(joint)))) > 0 // there are more sets than joint holds
 	var listed []cutGroup
-	for _, k := range groupCuts(&v.Explained.Report, joint) {
+	for _, k := range groupCuts(&v.Report, joint) {
 		if len(listed) == v.Rows {
 			break
 		}
@@ -145,10 +144,10 @@ func (v TargetView) cutSetCount() string {
 	}
 	text += countOf(c.Count, "minimal cut set")
 	if c.Order > 0 {
-		text += " of up to " + phrase.Plural(c.Order, "1 failure", "%d failures")
+		text += " of up to " + quantity.Plural(c.Order, "1 failure", "%d failures")
 	}
 	if len(v.Singles) > 0 {
-		text += ": " + phrase.Plural(len(v.Singles), "1 single failure", "%d single failures")
+		text += ": " + quantity.Plural(len(v.Singles), "1 single failure", "%d single failures")
 		if v.jointCutSetCount().Sign() > 0 {
 			text += " and " + countOf(v.jointCutSetCount(), "combination")
 		}
@@ -215,7 +214,7 @@ func (v TargetView) paths() layout.Block {
 	}
 	t := layout.Block{Align: "lr", Head: []string{"COMPONENTS", "ALL WORKING"}}
 	for _, path := range c.Works {
-		components := strings.Join(eventLabels(&v.Explained.Report, path.Parts), " + ")
+		components := strings.Join(eventLabels(&v.Report, path.Parts), " + ")
 		t.Rows = append(t.Rows, []string{components, v.markIfRough(shareIfKnown(path.Probability))})
 	}
 	count := countOf(c.Paths, "minimal path set")

@@ -1,3 +1,7 @@
+// Package explained holds the output of `nines explain`: why each service goes down, and which fixes would help.
+//
+// A [TargetView] builds the tables for one service. The HTML report shows the same tables, and `nines improve`
+// describes its changes in the same words.
 package explained
 
 import (
@@ -31,8 +35,11 @@ type Explained struct {
 	Story        summary.Story
 }
 
-const minGain = 0.001    // share of the downtime that an event of a fault tree must account for to be listed
-const minCutShare = 1e-5 // share of the probability of failure that a cut set must have to be listed
+// Limits on the lists in a text.
+const (
+	minGain     = 0.001 // share of the downtime that an event of a fault tree must account for to be listed
+	minCutShare = 1e-5  // share of the probability of failure that a cut set must have to be listed
+)
 
 // Document lays out the text of the report, which is the same for every width. The text explains each shown service.
 // If two services have the same results, the second only refers to the first. The text ends with the tables of calls,
@@ -51,7 +58,8 @@ func (r *Explained) Document(int) *layout.Document {
 		noRenaming := func(name string) string { return name }
 		key := fingerprint(v.Explanation, noRenaming) // equal for services with the same results, causes and fixes
 		if first, repeated := explainedAs[key]; repeated {
-			blocks = append(blocks, layout.Block{Caption: []string{report.NameWithTitle(v.Target) + ":", "same results as " + first}})
+			caption := []string{report.NameWithTitle(v.Target) + ":", "same results as " + first}
+			blocks = append(blocks, layout.Block{Caption: caption})
 			continue
 		}
 		explainedAs[key] = safe.Text(v.Target.Name)
@@ -160,11 +168,11 @@ const infiniteRRWCode = "N211"
 // explanationNotes returns the notes for the text. values lists the values that the text shows, and missing lists the
 // values that it reports as unknown. Most notes about the hidden services are dropped; see isRelevant.
 func (r *Explained) explanationNotes(hidden []model.Target, values, missing []summary.Shown) []model.Diagnostic {
-	rep := r.Report
-	rep.Diagnostics = nil
+	relevant := r.Report
+	relevant.Diagnostics = nil
 	for _, d := range r.Diagnostics {
 		if r.isRelevant(d, hidden) {
-			rep.Diagnostics = append(rep.Diagnostics, d)
+			relevant.Diagnostics = append(relevant.Diagnostics, d)
 		}
 	}
 	absenceNeedsNote := func(service string, m model.Measure) bool {
@@ -176,7 +184,7 @@ func (r *Explained) explanationNotes(hidden []model.Target, values, missing []su
 		}
 		return report.ContainsMeasure(missing, service, m)
 	}
-	notes := rep.NotesAbout(values, absenceNeedsNote)
+	notes := relevant.NotesAbout(values, absenceNeedsNote)
 	for i := range notes {
 		if notes[i].Code == model.Unattributed.Code() {
 			notes[i].Help = "" // the help would suggest nines explain, which is the command that is running
@@ -188,11 +196,11 @@ func (r *Explained) explanationNotes(hidden []model.Target, values, missing []su
 // isRelevant reports whether the diagnostic d belongs in the text, which omits the hidden services. It rejects:
 //   - notes about a hidden service only, except for the note on independent failures;
 //   - notes on simulation or on an infinite risk reduction worth, if the text shows no such values;
-//   - some notes on why a measure has no value, which notesAbout adds where they are needed.
+//   - some notes on why a measure has no value, which NotesAbout adds where they are needed.
 func (r *Explained) isRelevant(d model.Diagnostic, hidden []model.Target) bool {
 	switch d.Code {
 	case model.NoRecurrence.Code(), model.ComplexDeploys.Code(), model.MayNeverFail.Code():
-		// These say why a measure has no value. notesAbout adds them again if the summary lacks such a value.
+		// These say why a measure has no value. NotesAbout adds them again if the summary lacks such a value.
 		return false
 	case summary.SimulatedCode: // it matters only if a shown service was simulated
 		return slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool { return isSimulatedExplanation(&x) })
@@ -287,7 +295,8 @@ func (r *Explained) requirements() layout.Block {
 		case model.Fail:
 			answer = safe.Text(verdict.SurvivalFailure(v))
 		}
-		t.Rows = append(t.Rows, []string{layout.StatusSymbol(v.Status) + " " + text, answer, r.PlaceText(v.Requirement.Pos)})
+		place := r.PlaceText(v.Requirement.Pos)
+		t.Rows = append(t.Rows, []string{layout.StatusSymbol(v.Status) + " " + text, answer, place})
 	}
 	t.Rows = report.MergeCopyRows(t.Rows)
 	return t.WithCaption("Requirements")

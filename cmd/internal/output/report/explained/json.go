@@ -9,7 +9,9 @@ import (
 	"nines/model"
 )
 
-type JsonExplanation struct {
+// jsonExplanation is the JSON of explain: the fields of a report, followed by the lists below. Unknown and infinite
+// values are absent.
+type jsonExplanation struct {
 	report.Report
 	SinglePoints []singlePoint        `json:"single_points"`        // the events that make requests fail by themselves, if only until detection or failover; the likeliest first
 	Cuts         []cut                `json:"cuts"`                 // minimal cut sets, the likeliest first
@@ -24,6 +26,7 @@ type JsonExplanation struct {
 	Detectors    []detector           `json:"detectors,omitempty"`  // the speed and accuracy of each failure detector
 	Requirements []report.Requirement `json:"requirements"`         // the verdicts on the requirements
 }
+
 type singlePoint struct {
 	Name        string   `json:"name"`                                       // the service or system
 	Event       string   `json:"event"`                                      // the name of the event that alone makes requests fail
@@ -37,6 +40,7 @@ type singlePoint struct {
 	Line        int      `json:"line,omitempty" schema:"number"`             // the line, counting from 1
 	Column      int      `json:"column,omitempty" schema:"number"`           // the column, counting from 1
 }
+
 type cut struct {
 	Name        string   `json:"name"`                                       // the service or system
 	Events      []string `json:"events"`                                     // the names of the events that together make requests fail
@@ -44,12 +48,14 @@ type cut struct {
 	Failing     float64  `json:"failing" schema:"probability"`               // the share of requests that fail when these events are the only failures
 	Downtime    *float64 `json:"downtime,omitempty" schema:"amount"`         // the downtime from this cut set, in seconds per year; absent for a fault tree or a mission, or if it is unknown
 }
+
 type path struct {
 	Name        string   `json:"name"`                                       // the service or system
 	Parts       []string `json:"parts"`                                      // the names of the components that together keep the service up
 	Probability *float64 `json:"probability,omitempty" schema:"probability"` // the probability that none of the components in parts fails
 	Complement  *float64 `json:"complement,omitempty" schema:"probability"`  // the probability that at least one of the components in parts fails
 }
+
 type jsonImportance struct {
 	Name  string `json:"name"`                 // the service or system
 	Event string `json:"event"`                // the name of the component or other event
@@ -59,6 +65,7 @@ type jsonImportance struct {
 	Low  *importanceValues `json:"low,omitempty"`  // the lower bounds of the 95 % confidence intervals; present only if the measures were simulated
 	High *importanceValues `json:"high,omitempty"` // the upper bounds; an infinite bound is absent
 }
+
 type importanceValues struct {
 	Probability   *float64 `json:"probability,omitempty" schema:"probability"` // the probability of the event
 	Birnbaum      *float64 `json:"birnbaum,omitempty"`                         // Birnbaum importance: P(down given the event) - P(down without it); negative if the failure helps
@@ -69,6 +76,7 @@ type importanceValues struct {
 	DIF           *float64 `json:"dif,omitempty" schema:"amount"`              // diagnostic importance factor
 	Outages       *float64 `json:"outage_share,omitempty"`                     // the share of outages that this event starts
 }
+
 type domain struct {
 	Name     string   `json:"name"`                          // the service or system
 	Domain   string   `json:"domain"`                        // the name of the failure domain
@@ -82,29 +90,34 @@ type domain struct {
 
 	Interruption *interruption `json:"interruption,omitempty"` // present if the service is up only after a while, for any reason
 }
+
 type interruption struct {
 	Until    string  `json:"until"`                          // what the service waits for longest: failover, detection, hang, recovery, repair or unknown
 	Time     float64 `json:"time,omitempty" schema:"amount"` // its length in seconds, if every step takes its mean time and works at the first attempt; absent for repair and unknown
 	Answered float64 `json:"answered" schema:"probability"`  // the lowest share of requests that succeed in the meantime
 	Certain  bool    `json:"certain"`                        // false if it depends on the failure mode, or on which member of a group is active
 }
+
 type failover struct {
 	Name    string  `json:"name"`                 // the standby or quorum
 	Time    float64 `json:"time" schema:"amount"` // the same as the time of the interruption
 	Certain bool    `json:"certain"`              // false if it is needed only when a standby is not on its first members, or when a quorum loses its leader
 }
+
 type overload struct {
 	Name        string   `json:"name"`                                       // the service or system
 	Overloaded  string   `json:"overloaded"`                                 // the group, service or component
 	Probability *float64 `json:"probability,omitempty" schema:"probability"` // the share of the time during which it is overloaded
 	Alone       []string `json:"alone"`                                      // events that cause the overload on their own
 }
+
 type unfixedCause struct {
 	Name    string `json:"name"`                 // the service or system
 	Subject string `json:"subject"`              // the cause, as the text output labels it
 	Cause   string `json:"cause" schema:"cause"` // the kind of cause
 	Reason  string `json:"reason"`               // why there is no fix, in words
 }
+
 type improvement struct {
 	Name           string        `json:"name"`                                // the service or system
 	Subject        string        `json:"subject"`                             // the first of the components that are changed
@@ -123,6 +136,7 @@ type improvement struct {
 
 	Assumes []string `json:"assumes,omitempty"` // the assumptions behind the predicted effect, in words
 }
+
 type call struct {
 	Chain     string  `json:"chain"`                               // the chain of services from the first caller to the callee; if there are several chains, the one whose retries cause the most attempts
 	Retries   int     `json:"retries" schema:"count"`              // the number of retries of the last call in the chain
@@ -136,6 +150,7 @@ type call struct {
 
 	Approximate bool `json:"approximate,omitempty"` // true if lost and late have an unknown error; see warning W174
 }
+
 type detector struct {
 	Name              string   `json:"name"`                                         // the name of the failure detector
 	Network           string   `json:"network"`                                      // the name of the network that carries its heartbeats
@@ -150,9 +165,9 @@ type detector struct {
 	Line              int      `json:"line,omitempty" schema:"number"`               // the line, counting from 1
 }
 
-// JSON returns the report and all its explanations as JSON.
-func (r *Explained) JSON() string {
-	out := JsonExplanation{
+// JSONForm returns the value to encode as JSON: the report and all its explanations.
+func (r *Explained) JSONForm() any {
+	out := jsonExplanation{
 		Report:       r.Report,
 		SinglePoints: []singlePoint{},
 		Cuts:         []cut{},
@@ -180,12 +195,12 @@ func (r *Explained) JSON() string {
 		}
 		out.add(v)
 	}
-	return report.ToJSON(out)
+	return out
 }
 
 // add appends the explanation of the service v to the lists in out: its single points of failure, cut sets, path sets,
 // importance measures, effects of losing a failure domain, overloads and fixes.
-func (out *JsonExplanation) add(v TargetView) {
+func (out *jsonExplanation) add(v TargetView) {
 	name := v.Target.Name
 	for _, s := range v.Singles {
 		out.SinglePoints = append(out.SinglePoints, singlePoint{

@@ -9,9 +9,9 @@ import (
 	"nines/model"
 )
 
-// SensitivityTable lists the params whose ranges affect the downtime the most, with the downtime at each end of the range.
-// It leaves out effects that are less than the fraction minGain of the largest effect. Without --all, it has at most
-// summary.MaxCauses rows. It is empty if no param has a range.
+// SensitivityTable lists the params whose ranges affect the downtime the most, with the downtime at each end of the
+// range. It leaves out effects that are less than the fraction minGain of the largest effect. Without --all, it has at
+// most summary.MaxCauses rows. It is empty if no param has a range.
 func (v TargetView) SensitivityTable() layout.Block {
 	t := layout.Block{Align: "llrr", Head: []string{"PARAM", "RANGE", "IF LOW", "IF HIGH"}}
 	// Low and High are the unavailability with one param at each end of its range. The largest effect comes first.

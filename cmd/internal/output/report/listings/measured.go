@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 	"nines/model"
@@ -89,7 +88,7 @@ func (m *Measured) Text(style layout.Style) string {
 		Header: []string{
 			quantity.Duration(m.To.Sub(m.From).Seconds()) + " of " + safe.Text(m.Source),
 			quantity.Moment(m.From) + " to " + quantity.Moment(m.To),
-			phrase.Plural(len(rows), "1 "+noun, "%d "+noun+"s"),
+			quantity.Plural(len(rows), "1 "+noun, "%d "+noun+"s"),
 		},
 		Blocks: []layout.Block{t},
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
+	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 )
 
@@ -52,7 +52,7 @@ func Questions(w io.Writer, questions []Question, more int, style layout.Style) 
 	}
 	closing := "If the draft is right, delete the comment on the question's line."
 	if more > 0 {
-		closing += " The other comments have " + phrase.Plural(more, "1 more question", "%d more questions") + "."
+		closing += " The other comments have " + quantity.Plural(more, "1 more question", "%d more questions") + "."
 	}
 	if questions[len(questions)-1].Lines != nil {
 		b.WriteString("\n")

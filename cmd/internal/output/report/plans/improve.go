@@ -1,17 +1,15 @@
+// Package plans holds the output of `nines improve`. For each service it shows a [model.Plan], the list of changes that
+// take the service to an availability goal.
 package plans
 
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
 	"nines/cmd/internal/judge"
-	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
-	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/report/explained"
 	"nines/cmd/internal/words/lists"
@@ -20,9 +18,6 @@ import (
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
-
-// This file writes the output of `nines improve`. For each service it shows a [model.Plan], the list of changes that
-// take the service to an availability goal.
 
 // An Improved is the output of the command `nines improve`.
 type Improved struct {
@@ -98,9 +93,9 @@ func (r *Improved) planNotes() []model.Diagnostic {
 			simulated = append(simulated, p.Target.Name)
 		}
 	}
-	report := r.Report
+	annotated := r.Report
 	if simulated != nil {
-		report.Diagnostics = append(slices.Clip(r.Diagnostics), model.Diagnostic{
+		annotated.Diagnostics = append(slices.Clip(r.Diagnostics), model.Diagnostic{
 			Severity: model.Note,
 			Code:     summary.SimulatedCode,
 			Summary: "The plan for " + model.JoinNames(simulated) + " may miss small savings: " +
@@ -109,7 +104,7 @@ func (r *Improved) planNotes() []model.Diagnostic {
 		})
 	}
 	ignoreMissingValues := func(string, model.Measure) bool { return false }
-	return report.NotesAbout(shown, ignoreMissingValues)
+	return annotated.NotesAbout(shown, ignoreMissingValues)
 }
 
 // savedText says where the changed model was written, and which values from the command line it contains.
@@ -233,16 +228,16 @@ func errorBudgetText(p *model.Plan) string {
 	return quantity.Duration(p.Allowed * p.Target.Year())
 }
 
-// SummaryBlock returns the headline of a plan, and the sentences below it. They compare the downtime before and after the
-// changes with the error budget. Where it applies, they also give the prices, the requirements that would break, the
-// limits of the search, and the remaining causes.
+// SummaryBlock returns the headline of a plan, and the sentences below it. They compare the downtime before and after
+// the changes with the error budget. Where it applies, they also give the prices, the requirements that would break,
+// the limits of the search, and the remaining causes.
 func (r *Improved) SummaryBlock(p *model.Plan) layout.Block {
 	sentences := []string{downtimeAgainstBudget(p)}
 	if p.WindowMiss != nil {
 		sentences = append(sentences, windowMissText(p))
 	}
 	sentences = append(sentences, r.searchRemarks(p)...)
-	sentences = append(sentences, phrase.WithoutEmpty(withoutVendorText(p))...)
+	sentences = append(sentences, lists.WithoutEmpty(withoutVendorText(p))...)
 	if p.SkippedVendors != nil {
 		sentences = append(sentences, "A second vendor for "+safe.Text(model.JoinNames(p.SkippedVendors))+
 			" may shorten the plan, but is a last resort unless you run `nines improve --fewest`.")
@@ -264,7 +259,8 @@ func (r *Improved) SummaryBlock(p *model.Plan) layout.Block {
 // leaves missed. The outcome names those that keep it from its goal.
 func requirementRemarks(p *model.Plan) (sentences []string) {
 	if p.Obstacles != nil && p.Breaks == nil {
-		sentences = append(sentences, "Another plan was ruled out, because it would break "+report.QuotedRequirements(p.Obstacles)+".")
+		quoted := report.QuotedRequirements(p.Obstacles)
+		sentences = append(sentences, "Another plan was ruled out, because it would break "+quoted+".")
 	}
 	missed := lists.Filter(p.StillMissed, func(text string) bool { return !slices.Contains(p.Breaks, text) })
 	switch {
@@ -273,7 +269,8 @@ func requirementRemarks(p *model.Plan) (sentences []string) {
 	case !judge.SeemsReached(p) && p.Breaks == nil && p.Steps != nil: // Such steps may break what is met today.
 		return append(sentences, "With the changes, the model would also miss "+report.QuotedRequirements(missed)+".")
 	}
-	return append(sentences, "The model would still miss "+report.QuotedRequirements(missed)+". Run `nines check` for fixes.")
+	quoted := report.QuotedRequirements(missed)
+	return append(sentences, "The model would still miss "+quoted+". Run `nines check` for fixes.")
 }
 
 // downtimeAgainstBudget returns a sentence that compares the yearly downtime before and after the steps of a plan with
@@ -296,6 +293,15 @@ func downtimeAgainstBudget(p *model.Plan) string {
 	}
 	const format = "With the changes below, downtime would fall from %s to %s per year; the budget is %s."
 	return fmt.Sprintf(format, before, after, budget)
+}
+
+// windowMissText returns a sentence on how often the goal of a plan would be missed. The plan must have a WindowMiss.
+func windowMissText(p *model.Plan) string {
+	lead := "The target is "
+	if len(p.Steps) > 0 {
+		lead = "With the changes, the target is "
+	}
+	return lead + summary.MissedWindows(*p.WindowMiss, quantity.Brief) + " (simulated)."
 }
 
 // withoutVendorText says how far the other changes get, if a plan resorts to a second vendor. Otherwise it returns "".
@@ -360,7 +366,7 @@ func (r *Improved) outcome(p *model.Plan) string {
 
 // effortText says what the steps of a plan take, as in "2 changes and 300 USD more per month" or "at least 3 changes".
 func (r *Improved) effortText(p *model.Plan) string {
-	changes := phrase.Plural(len(p.Steps), "1 change", "%d changes")
+	changes := quantity.Plural(len(p.Steps), "1 change", "%d changes")
 	fewestPossible := p.Proven && !p.Priced && !p.VendorsLast // an exhaustive search minimized the number of changes
 	switch {
 	case p.Priced && p.Cost > 0:
@@ -388,7 +394,7 @@ func (r *Improved) prices(p *model.Plan) (sentences []string) {
 		}
 	}
 	if unpriced > 0 && unpriced < len(p.Steps) {
-		text := phrase.Plural(unpriced, "1 of the changes has no price.", "%d of the changes have no price.")
+		text := quantity.Plural(unpriced, "1 of the changes has no price.", "%d of the changes have no price.")
 		using := " Using only changes that have a price"
 		if p.VendorsLast {
 			using += " and need no second vendor"
@@ -512,120 +518,7 @@ func stepPrice(p *model.Plan, s *model.Step) (cost, breakEven string) {
 		return "-" + quantity.Money(-s.Cost), ""
 	}
 	if s.Saved > 0 {
-		breakEven = markFor(p, quantity.Money(phrase.ThreeDigits(s.PaysFrom()))+"/h")
+		breakEven = markFor(p, quantity.Money(quantity.ThreeDigits(s.PaysFrom()))+"/h")
 	}
 	return "+" + quantity.Money(s.Cost), breakEven
-}
-
-// Chart shows how the downtime falls with each step of a plan.
-func (r *Improved) Chart(p *model.Plan) *chart.Table {
-	words := plots.PlanWords{Outcome: r.outcome(p)}
-	for _, s := range p.Steps {
-		words.Actions = append(words.Actions, explained.Action(&r.Report, s.Improvement))
-		if p.Priced {
-			words.Prices = append(words.Prices, r.priceLabel(p, &s))
-		}
-	}
-	g := plots.Plan(plots.Design{Source: r.Phrases(), System: r.System}, p, words)
-	if p.StillMissed != nil {
-		g.SetAlert("Missed with this plan: " + strings.Join(p.StillMissed, "; ") + ".")
-	}
-	return g
-}
-
-// priceLabel returns the cost of a step in the chart of a plan that uses prices. A step without
-// a price has an unknown price if it is a purchase, and otherwise costs engineering effort.
-func (r *Improved) priceLabel(p *model.Plan, s *model.Step) string {
-	switch {
-	case summary.HasPrice(*s):
-		cost, _ := stepPrice(p, s)
-		return strings.TrimSpace(cost+" "+r.Currency()) + "/mo"
-	case summary.IsPurchase(s.Change):
-		return "price unknown"
-	}
-	return "engineering effort"
-}
-
-type JsonImproved struct {
-	report.Report
-	Plans []plan `json:"plans"` // a plan for each service or system that has a target
-}
-type plan struct {
-	Name           string               `json:"name"`                                // the name of the service or system
-	To             float64              `json:"to" schema:"probability"`             // the availability to reach
-	Allowed        float64              `json:"allowed" schema:"probability"`        // the unavailability that the target allows
-	Before         float64              `json:"before" schema:"probability"`         // the unavailability without changes
-	Unavailability float64              `json:"unavailability" schema:"probability"` // the unavailability after all changes
-	Method         model.Method         `json:"method" schema:"method"`              // how before and unavailability were obtained
-	Reached        bool                 `json:"reached"`                             // true if the changes reach the target
-	Undecided      string               `json:"undecided,omitempty"`                 // why reached is false although the unavailability meets the target
-	Proven         bool                 `json:"proven"`                              // the search was exhaustive among the changes that nines tries
-	Cost           *float64             `json:"cost,omitempty"`                      // added cost per month of all changes; absent if prices are not used
-	Changes        []report.Step        `json:"changes"`                             // the changes to make
-	Softenable     []string             `json:"softenable,omitempty"`                // dependencies for which --soften would save much downtime
-	StillMissed    []string             `json:"still_missed,omitempty"`              // the requirements that no plan aims for, and that are missed after all changes
-	Obstacles      []string             `json:"obstacles,omitempty"`                 // the met requirements that rule out the first choice of the search
-	Partial        bool                 `json:"partial,omitempty"`                   // the search was interrupted
-	Windows        *windowGoal          `json:"windows,omitempty"`                   // the requirement on a share of good windows that the plan aims for; allowed is 1 if there is no other target
-	WindowMiss     *report.MeasureValue `json:"window_miss,omitempty"`               // the simulated share of windows that would miss the target after all changes; at is the length of a window
-	InTheWay       []left               `json:"in_the_way,omitempty"`                // the causes of the remaining downtime, if the target is not reached
-}
-type windowGoal struct {
-	Requirement string  `json:"requirement"`                 // the requirement as text
-	Before      float64 `json:"before" schema:"probability"` // the simulated share of good windows without changes
-	After       float64 `json:"after" schema:"probability"`  // the simulated share of good windows after all changes
-}
-type left struct {
-	Name     string  `json:"name"`                     // the stable identifier of the cause
-	Cause    string  `json:"cause" schema:"cause"`     // the kind of cause
-	Downtime float64 `json:"downtime" schema:"amount"` // the downtime that remains from this cause, in seconds per year
-}
-
-// JSON returns the report and its plans as JSON.
-func (r *Improved) JSON() string {
-	out := JsonImproved{Report: r.Report, Plans: []plan{}}
-	for _, p := range r.Plans {
-		entry := plan{
-			Name:           p.Target.Name,
-			To:             1 - p.Allowed,
-			Allowed:        p.Allowed,
-			Before:         p.Before.Value,
-			Unavailability: p.After.Value,
-			Method:         p.Method(),
-			Reached:        p.Reached,
-			Undecided:      p.Undecided,
-			Proven:         p.Proven,
-			Changes:        report.NewSteps(&p),
-			Softenable:     p.Softenable,
-			StillMissed:    p.StillMissed,
-			Obstacles:      p.Obstacles,
-			Partial:        p.Partial,
-		}
-		if w := p.Windows; w != nil {
-			entry.Windows = &windowGoal{Requirement: w.Requirement.Text, Before: w.Before.Value, After: w.After.Value}
-		}
-		if p.WindowMiss != nil {
-			missed := report.NewValue(*p.WindowMiss)
-			entry.WindowMiss = &missed
-		}
-		if p.Priced {
-			entry.Cost = &p.Cost
-		}
-		for _, c := range p.Left { // the causes of the remaining downtime
-			if !math.IsNaN(c.Down) {
-				entry.InTheWay = append(entry.InTheWay, left{Name: c.Name, Cause: c.Cause, Downtime: c.Down})
-			}
-		}
-		out.Plans = append(out.Plans, entry)
-	}
-	return report.ToJSON(out)
-}
-
-// windowMissText returns a sentence on how often the goal of a plan would be missed. The plan must have a WindowMiss.
-func windowMissText(p *model.Plan) string {
-	lead := "The target is "
-	if len(p.Steps) > 0 {
-		lead = "With the changes, the target is "
-	}
-	return lead + summary.MissedWindows(*p.WindowMiss, quantity.Brief) + " (simulated)."
 }

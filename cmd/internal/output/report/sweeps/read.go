@@ -41,7 +41,7 @@ func (s *Sweep) Upgrade() {
 		// Rename the requested measures, and drop those that no result has any longer.
 		measures := []model.Measure{}
 		for _, old := range s.Measures {
-			if m := report.CurrentName(old); present[m] && !slices.Contains(measures, m) {
+			if m := report.UpgradeMeasure(old); present[m] && !slices.Contains(measures, m) {
 				measures = append(measures, m)
 			}
 		}

@@ -69,7 +69,9 @@ func (s *Sweep) withOnly(services []string) *Sweep {
 	only.Points = nil
 	for _, p := range s.Points {
 		p.Results = lists.Filter(p.Results, func(r report.Result) bool { return slices.Contains(services, r.Name) })
-		slices.SortFunc(p.Results, func(a, b report.Result) int { return slices.Index(services, a.Name) - slices.Index(services, b.Name) })
+		slices.SortFunc(p.Results, func(a, b report.Result) int {
+			return slices.Index(services, a.Name) - slices.Index(services, b.Name)
+		})
 		p.Verdicts = lists.Filter(p.verdicts(), func(v pointVerdict) bool { return slices.Contains(services, v.Name) })
 		p.SLOs = nil
 		only.Points = append(only.Points, p)

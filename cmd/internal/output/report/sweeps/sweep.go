@@ -1,3 +1,7 @@
+// Package sweeps holds the output of `nines sweep`: the results at each combination of the values of one or two params,
+// as a table, a chart, CSV or JSON.
+//
+// Sweep.table chooses the columns of the text and of Markdown.
 package sweeps
 
 import (
@@ -8,7 +12,6 @@ import (
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
@@ -101,9 +104,9 @@ func (s *Sweep) Add(story summary.Story, results []model.Result) {
 	s.Points = append(s.Points, point)
 }
 
-// JSON returns the sweep as JSON with only the requested measures. The unavailability is included with the
-// availability.
-func (s *Sweep) JSON() string {
+// JSONForm returns the value to encode as JSON: the sweep with only the requested measures. The unavailability is
+// included with the availability.
+func (s *Sweep) JSONForm() any {
 	requested := slices.Clone(s.Measures)
 	if slices.Contains(requested, model.Availability) {
 		requested = append(requested, model.Unavailability)
@@ -124,7 +127,7 @@ func (s *Sweep) JSON() string {
 		p.Results = results
 		out.Points = append(out.Points, p)
 	}
-	return report.ToJSON(out)
+	return out
 }
 
 // pooled returns one report with the results of all points.
@@ -229,9 +232,10 @@ func (s *Sweep) Document(width int) *layout.Document {
 	if layout.LineWidth(table.Widths()) > width {
 		table = listed.table(namesServices, "←") // a footnote explains it
 	}
-	table.Footnotes = append(table.Footnotes, phrase.WithoutEmpty(s.unaffectedNote(unaffected))...)
+	table.Footnotes = append(table.Footnotes, lists.WithoutEmpty(s.unaffectedNote(unaffected))...)
 	if more := evaluated - len(services) - len(unaffected); more > 0 {
-		table.Footnotes = append(table.Footnotes, phrase.Plural(more, "1 more service: see --all", "%d more services: see --all"))
+		footnote := quantity.Plural(more, "1 more service: see --all", "%d more services: see --all")
+		table.Footnotes = append(table.Footnotes, footnote)
 	}
 	if s.missedMeasure != "" {
 		table.Footnotes = append(table.Footnotes, "--measure "+string(s.missedMeasure)+" shows the values behind the miss.")
@@ -256,11 +260,12 @@ func (s *Sweep) Document(width int) *layout.Document {
 	// A missing value gets a note only if the user requested its measure.
 	isRequested := func(_ string, m model.Measure) bool { return s.Requests(m) }
 	notes := all.NotesAbout(shown, isRequested)
+	misses := layout.Paragraphs(lists.WithoutEmpty(s.misses())...)
 	return &layout.Document{
 		Title:  s.Model,
 		File:   s.File,
 		Header: header,
-		Blocks: report.WithLegend(legend, layout.Paragraphs(phrase.WithoutEmpty(s.misses())...), table, layout.Notes(all.WithPlaces(notes))),
+		Blocks: report.WithLegend(legend, misses, table, layout.Notes(all.WithPlaces(notes))),
 	}
 }
 
@@ -300,15 +305,15 @@ func (s *Sweep) CSV() string {
 	for i, p := range s.Points {
 		var values []string
 		for param, valueIndex := range s.Choice(i) {
-			values = append(values, report.Number(s.Varied[param].Values[valueIndex]))
+			values = append(values, report.CSVNumber(s.Varied[param].Values[valueIndex]))
 		}
 		for _, r := range p.Results {
 			for _, v := range s.requestedValues(r) {
-				rows = append(rows, slices.Concat(values, r.CsvRow(v)))
+				rows = append(rows, slices.Concat(values, r.CSVRow(v)))
 			}
 		}
 	}
-	return report.CsvText(rows)
+	return report.ToCSV(rows)
 }
 
 // paramNames returns the names of the varied params.

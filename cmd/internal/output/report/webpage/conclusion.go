@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/report/explained"
 	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
@@ -63,8 +63,8 @@ func (v *pageData) conclusion(s *firstScreen) *conclusion {
 		result += " (" + verdict.Chance(*q.Cases, report.OrElse(q.CasesLow, 0), report.OrElse(q.CasesHigh, 0)) + ")"
 	}
 	c.Reason = sentences(result)
-	if slo := check.SloOf(q); slo != nil && !q.ShowsWindows() {
-		c.Reason = sentences(result, check.RiskOf(slo).Brief())
+	if risk := check.RiskOf(q); risk != nil && !q.ShowsWindows() {
+		c.Reason = sentences(result, risk.Brief())
 	}
 	c.Others = strings.TrimSpace(verdict.OtherMisses(v.Story))
 	c.ActionLabel, c.Action = v.nextAction(s, q, plan)
@@ -88,8 +88,8 @@ func (v *pageData) conclusionWithoutSLO(s *firstScreen) *conclusion {
 // sentences turns the phrases that are not "" into sentences.
 func sentences(phrases ...string) string {
 	var list []string
-	for _, words := range phrase.WithoutEmpty(phrases...) {
-		list = append(list, phrase.UpperFirst(strings.TrimSuffix(words, "."))+".")
+	for _, phrase := range lists.WithoutEmpty(phrases...) {
+		list = append(list, summary.UpperFirst(strings.TrimSuffix(phrase, "."))+".")
 	}
 	return strings.Join(list, " ")
 }
@@ -125,13 +125,14 @@ func (v *pageData) stepsToMeet(s *firstScreen, q *report.Requirement, plan *mode
 	case plan != nil && plan.Reached:
 		return "To meet it:", v.stepsOf(plan) + providerRemark(plan)
 	case plan != nil && plan.Breaks != nil:
-		return "No plan meets it without a new miss:", "the plan below would break " + report.QuotedRequirements(plan.Breaks) + "."
+		quoted := report.QuotedRequirements(plan.Breaks)
+		return "No plan meets it without a new miss:", "the plan below would break " + quoted + "."
 	case plan != nil:
 		return "First steps, which may not be enough:", v.stepsOf(plan)
 	case q.Fix != nil && q.Fix.Enough:
-		return "To meet it:", q.Fix.Advice() + "."
+		return "To meet it:", adviceOf(q.Fix) + "."
 	case q.Fix != nil:
-		return "First step, which may not be enough:", strings.TrimSpace(q.Fix.Advice() + ". " + s.providers)
+		return "First step, which may not be enough:", strings.TrimSpace(adviceOf(q.Fix) + ". " + s.providers)
 	}
 	return "Details:", sentences(q.CleanDetails()...)
 }
@@ -154,7 +155,7 @@ func (v *pageData) stepsOf(plan *model.Plan) string {
 	for _, step := range plan.Steps {
 		actions = append(actions, explained.Action(v.Answer, step.Improvement))
 		if summary.FailsOverInstantly(step.Improvement) {
-			remark = report.AssumingInstantFailover
+			remark = assumingInstantFailover
 		}
 	}
 	if more := len(actions) - maxSteps; more > 1 {
@@ -204,7 +205,7 @@ func (v *pageData) requirementsTile() (tile, bool) {
 		tally.AtRisk = 0 // leaves it out of the small print
 	}
 	t.Value = symbol + " " + count
-	t.Label = phrase.Plural(len(list), "requirement ", "requirements ") + word
+	t.Label = quantity.Plural(len(list), "requirement ", "requirements ") + word
 	t.Detail = strings.Join(tally.Others(), ", ")
 	return t, len(list) > 0
 }
@@ -224,3 +225,13 @@ func sloName(q *report.Requirement) string {
 	}
 	return "SLO of " + goal
 }
+
+// adviceOf returns the action of a fix for a place that has no list of assumptions. It states any instant failover.
+func adviceOf(f *report.Fix) string {
+	if slices.Contains(f.Assumes, summary.AssumesInstantFailover) {
+		return safe.Text(f.Action) + assumingInstantFailover
+	}
+	return safe.Text(f.Action) + f.Condition()
+}
+
+const assumingInstantFailover = ", assuming " + summary.AssumesInstantFailover

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/report/explained"
 	"nines/cmd/internal/words/quantity"
@@ -23,7 +22,8 @@ func (v *pageData) inputs() []block {
 		blocks = append(blocks, block{Notes: notes})
 	}
 	blocks = append(blocks, foldedIfLong("All params", tableBlocks(v.params()))...)
-	blocks = append(blocks, v.perService(func(t explained.TargetView) []block { return tableBlocks(t.SensitivityTable()) })...)
+	sensitivity := func(t explained.TargetView) []block { return tableBlocks(t.SensitivityTable()) }
+	blocks = append(blocks, v.perService(sensitivity)...)
 	return append(blocks, foldedIfLong("All failure data", tableBlocks(v.statements(), v.basicEvents()))...)
 }
 
@@ -90,7 +90,7 @@ func (v *pageData) basicEvents() layout.Block {
 	for i := range parts {
 		if i == maxEvents {
 			more := len(parts) - maxEvents
-			t.Footnotes = []string{phrase.Plural(more, "1 more event is not listed.", "%d more events are not listed.")}
+			t.Footnotes = []string{quantity.Plural(more, "1 more event is not listed.", "%d more events are not listed.")}
 			break
 		}
 		if p := &parts[i]; p.Static != nil { // the event has a fixed probability, Static.Q

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -222,7 +222,7 @@ func (b *markup) figure(f *figureBlock) {
 func (b *markup) notes(list []pageNote) {
 	b.put("<ul class=\"notes\">\n")
 	for _, n := range list {
-		b.put("<li class=\"%s\"><b>%s", n.Severity, phrase.UpperFirst(n.Severity))
+		b.put("<li class=\"%s\"><b>%s", n.Severity, summary.UpperFirst(n.Severity))
 		b.putIfSet(" %s", n.Code)
 		b.put(":</b> %s ", withCode(n.Text))
 		b.lineLink(n.Line)

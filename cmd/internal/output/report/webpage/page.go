@@ -1,3 +1,7 @@
+// Package webpage writes the output of `nines report`: one HTML file that needs no network, script or font.
+//
+// A [Page] collects the outputs of eval, check, explain and improve. [Page.HTML] lays them out in sections of blocks,
+// and markup.go turns those into HTML.
 package webpage
 
 import (
@@ -20,8 +24,8 @@ import (
 	"nines/model"
 )
 
-// A Page is the content of the HTML report on one model. The report needs no network, script or font. It starts with a
-// summary of the main services, which are called the headline services.
+// A Page is the content of the HTML report on one model. It starts with a summary of the main services, which are
+// called the headline services.
 type Page struct {
 	Answer     *report.Report       // the results of every service and system, with a headline unless it is a fault tree
 	Required   *checks.Checks       // the verdicts on the requirements
@@ -71,13 +75,13 @@ type Declared struct {
 // CopyRanges copies the likely range of each value from Explained to Answer and Required. A likely range shows how a
 // value varies with the uncertain params. It is calculated only for the explained services.
 func (p *Page) CopyRanges() {
-	for _, explained := range p.Explained.Results {
-		for _, r := range []*report.Result{p.Answer.ResultOf(explained.Name), p.Required.Reports[0].ResultOf(explained.Name)} {
+	for _, from := range p.Explained.Results {
+		for _, r := range []*report.Result{p.Answer.ResultOf(from.Name), p.Required.Reports[0].ResultOf(from.Name)} {
 			if r == nil {
 				continue
 			}
 			for m, v := range r.Measures {
-				v.Range = explained.Measures[m].Range
+				v.Range = from.Measures[m].Range
 				r.Measures[m] = v
 			}
 		}
@@ -190,7 +194,7 @@ func (v *pageData) layOut() {
 	v.Summary = v.firstScreen()
 	v.addSection("requirements", "Requirements", v.requirements())
 	v.addSection("scenarios", "Scenarios", v.scenarios())
-	v.addSection("data-loss", "Data loss", tableBlocks((&report.Overview{Report: v.Answer}).LossTables()...))
+	v.addSection("data-loss", "Data loss", tableBlocks(v.Answer.LossTables()...))
 	v.addSection("causes", v.causesTitle(), v.perService(v.causes))
 	v.addSection("plan", v.planTitle(), v.perService(v.plan))
 	v.addSection("architecture", "Architecture", v.architecture())

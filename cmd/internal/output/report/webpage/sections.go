@@ -6,9 +6,9 @@ import (
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/report/explained"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
@@ -28,7 +28,7 @@ func (v *pageData) requirements() []block {
 	if len(rows) == 0 {
 		return nil
 	}
-	return []block{{Requirements: rows}, {Text: phrase.WithoutEmpty(check.Assumptions())}}
+	return []block{{Requirements: rows}, {Text: lists.WithoutEmpty(check.Assumptions())}}
 }
 
 // perService calls blocksOf for each explained service, and joins the results. The first service that has blocks is
@@ -77,7 +77,7 @@ func (v *pageData) causes(t explained.TargetView) []block {
 	page := *t.Explained
 	page.OnPage = true
 	blocks := tableBlocks(explained.TargetView{Explained: &page, Explanation: &complete}.SummaryBlock())
-	blocks = append(blocks, block{Text: phrase.WithoutEmpty(countSinglePoints(t))})
+	blocks = append(blocks, block{Text: lists.WithoutEmpty(countSinglePoints(t))})
 	causes := t.Causes()
 	if len(t.Budget) > 0 { // the downtime is divided among causes
 		causes.Caption = nil // it would repeat the title of the section
@@ -155,7 +155,8 @@ func countSinglePoints(t explained.TargetView) string {
 	if t.InProbabilities() {
 		whole = "failures"
 	}
-	subject := phrase.Plural(len(summary.SinglePoints(t.Explanation)), "1 single point of failure causes", "%d single points of failure cause")
+	subject := quantity.Plural(len(summary.SinglePoints(t.Explanation)),
+		"1 single point of failure causes", "%d single points of failure cause")
 	return subject + " " + t.ShareText(share) + " of the " + whole + "."
 }
 
@@ -263,7 +264,7 @@ func (v *pageData) appendix() []block {
 	return slices.Concat(
 		folded("Minimal cut sets", cutSets),
 		folded("How the results were calculated", v.solverDetails()),
-		folded("Model source ("+phrase.Plural(len(v.source), "1 line", "%d lines")+")", source),
+		folded("Model source ("+quantity.Plural(len(v.source), "1 line", "%d lines")+")", source),
 	)
 }
 
@@ -346,7 +347,7 @@ func (v *pageData) linkedNote(d model.Diagnostic) pageNote {
 
 // newPageNote converts a diagnostic to a note without a link.
 func newPageNote(d model.Diagnostic) pageNote {
-	return pageNote{Severity: d.Severity.String(), Code: d.Code, Text: phrase.SentenceOf(d)}
+	return pageNote{Severity: d.Severity.String(), Code: d.Code, Text: summary.SentenceOf(d)}
 }
 
 // headerPhrases returns the header for the complete tables of r, as phrases to join with " · ". They name the input,

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report/explained"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -258,7 +257,8 @@ func (v *pageData) fixesPanel(s *firstScreen, x *model.Explanation, total model.
 	}
 	t.Head = []cell{{Text: "Best fixes"}, {Text: amountHead, Class: "right"}}
 	for i, fix := range v.Fixes.List {
-		t.Rows = append(t.Rows, []cell{{Text: phrase.UpperFirst(explained.Action(v.Answer, fix))}, {Text: amounts[i], Class: "right"}})
+		action := summary.UpperFirst(explained.Action(v.Answer, fix))
+		t.Rows = append(t.Rows, []cell{{Text: action}, {Text: amounts[i], Class: "right"}})
 	}
 	if together := v.Fixes.Together; together != nil {
 		s.shown = append(s.shown, summary.Shown{Service: x.Target.Name, Value: *together})
@@ -331,7 +331,7 @@ func (v *pageData) addComparison(s *firstScreen, services []summary.Service, opt
 	listed := min(len(services), maxScreenServices)
 	t := v.comparisonChart(services[:listed], all[:listed], measure)
 	if more := len(services) - listed; more > 0 {
-		t.After = []string{phrase.Plural(more, "1 more is", "%d more are") + " listed under All services."}
+		t.After = []string{quantity.Plural(more, "1 more is", "%d more are") + " listed under All services."}
 	}
 	s.Panels = append(s.Panels, block{Table: t})
 	for _, k := range all[:listed] {
@@ -415,7 +415,7 @@ func (t *htmlTable) addColumn(label string, textOf func(row int) string) {
 	if strings.Join(texts, "") == "" {
 		return
 	}
-	t.Head = append(t.Head, cell{Text: phrase.UpperFirst(label), Class: "right"})
+	t.Head = append(t.Head, cell{Text: summary.UpperFirst(label), Class: "right"})
 	for i, text := range texts {
 		t.Rows[i] = append(t.Rows[i], cell{Text: text, Head: label, Class: "right"})
 	}

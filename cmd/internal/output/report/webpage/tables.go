@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 )
@@ -57,7 +57,7 @@ func tableBlocks(tables ...layout.Block) []block {
 		caption := strings.Join(t.Caption, " ")
 		switch {
 		case t.Kind == layout.ListKind: // labeled lines, such as those of a summary
-			facts := block{Text: phrase.WithoutEmpty(caption), Facts: factsOfRows(t.Rows)}
+			facts := block{Text: lists.WithoutEmpty(caption), Facts: factsOfRows(t.Rows)}
 			blocks = append(blocks, facts, block{Text: t.Footnotes})
 		case t.Kind == layout.NotesKind:
 			var notes []pageNote
@@ -70,7 +70,7 @@ func tableBlocks(tables ...layout.Block) []block {
 		case len(t.Rows) > 0:
 			blocks = append(blocks, block{Table: newHTMLTable(t)})
 		case caption != "" || len(t.Footnotes) > 0:
-			blocks = append(blocks, block{Text: phrase.WithoutEmpty(append([]string{caption}, t.Footnotes...)...)})
+			blocks = append(blocks, block{Text: lists.WithoutEmpty(append([]string{caption}, t.Footnotes...)...)})
 		}
 	}
 	return blocks
@@ -106,7 +106,7 @@ func newFact(line summary.Line) fact {
 // link.
 func newHTMLTable(t layout.Block) *htmlTable {
 	columns := len(t.Alignment())
-	out := &htmlTable{Caption: strings.Join(t.Caption, " "), After: phrase.WithoutEmpty(t.Footnotes...)}
+	out := &htmlTable{Caption: strings.Join(t.Caption, " "), After: lists.WithoutEmpty(t.Footnotes...)}
 	if columns > 2 { // too wide for a phone, so stack the cells of each row there
 		out.Class = "stacks"
 	}
@@ -150,7 +150,7 @@ func htmlCells(t layout.Block, row []string) []cell {
 	return cells
 }
 
-// lineOfPlace returns the number in a cell such as "line 12", which Report.placeText writes. It returns 0 for any other
+// lineOfPlace returns the number in a cell such as "line 12", which Report.PlaceText writes. It returns 0 for any other
 // text. The page has to parse the cell, because a table of the text output holds only strings.
 func lineOfPlace(text string) int {
 	number, isPlace := strings.CutPrefix(text, report.LinePrefix)

@@ -1,51 +1,21 @@
-package render
+package report
 
 import (
-	"io"
 	"math"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/reporttest"
 	"nines/model"
 )
 
-// complete returns v with its complement filled in, if its measure has one.
-func complete(v model.Value) model.Value {
-	if v.Measure.NearOne() {
-		v.Complement = model.Estimate{Value: 1 - v.Value, Low: 1 - v.High, High: 1 - v.Low}
-	}
-	return v
-}
-
-// values converts numbers to values with the given method, in the order of model.Measures.
-func values(method model.Method, of map[model.Measure]float64) []model.Value {
-	var list []model.Value
-	for _, m := range model.Measures() {
-		x, ok := of[m]
-		if !ok {
-			continue
-		}
-		v := model.Value{Measure: m, Value: x, Method: method}
-		if m.TakesTime() {
-			v.At = model.Year
-		}
-		list = append(list, complete(v))
-	}
-	return list
-}
-
 // analytic returns a report with exact, approximate, infinite and absent values, and with text that every format must
 // escape.
-func analytic() *report.Report {
+func analytic() *Report {
 	shop := model.Result{
 		Target: model.Target{Name: "shop", Title: "Browse | buy", Kind: "system"},
-		Values: values(model.Exact, map[model.Measure]float64{
+		Values: reporttest.Values(model.Exact, map[model.Measure]float64{
 			model.Availability: 0.9988432626894781, model.Unavailability: 0.0011567373105220338, model.Nines: 2.9367652,
 			model.TimeUp: 0.9987434130158996, model.WrongShare: 0, model.Degraded: 0.006014961154199112,
 			model.Downtime: 36478.86782462286, model.Outages: 33.42418647217581, model.MeanOutage: 1091.3913448571122,
@@ -61,7 +31,7 @@ func analytic() *report.Report {
 	}
 	catalog := model.Result{
 		Target: model.Target{Name: "catalog", Kind: "service"},
-		Values: values(model.Approximate, map[model.Measure]float64{
+		Values: reporttest.Values(model.Approximate, map[model.Measure]float64{
 			model.Availability: 0.99907, model.Unavailability: 9.3e-4, model.MTTF: math.Inf(1), model.Reliability: 0.5,
 		}),
 	}
@@ -69,7 +39,7 @@ func analytic() *report.Report {
 	last.Bounded = true
 	last.Low, last.High = 0.49, 0.51
 	last.Note = "outages come as a Poisson stream"
-	*last = complete(*last)
+	*last = reporttest.WithComplement(*last)
 	sys := &model.System{
 		Title:  "A \x1b[31m<b>shop",
 		Params: []model.Param{{Name: "pods", Value: 4}, {Name: "detect", Value: 30}},
@@ -96,7 +66,7 @@ func analytic() *report.Report {
 }
 
 // simulated returns a report with intervals, bounds and one value that never varied.
-func simulated() *report.Report {
+func simulated() *Report {
 	site := model.Result{Target: model.Target{Name: "site", Kind: "system"}}
 	add := func(m model.Measure, x, low, high float64) {
 		v := model.Value{
@@ -112,7 +82,7 @@ func simulated() *report.Report {
 		if m.TakesTime() {
 			v.At = 30 * 86400
 		}
-		site.Values = append(site.Values, complete(v))
+		site.Values = append(site.Values, reporttest.WithComplement(v))
 	}
 	add(model.Availability, 0.999426, 0.999405, 0.999447)
 	add(model.Unavailability, 5.74e-4, 5.53e-4, 5.95e-4)
@@ -168,7 +138,7 @@ func simulated() *report.Report {
 		},
 	}}
 	r := newReport("simulate", "-", &model.System{}, site, never)
-	r.SetSimulation(&report.Simulation{
+	r.SetSimulation(&Simulation{
 		Seed:       7,
 		Runs:       1200,
 		Events:     3456789,
@@ -179,11 +149,11 @@ func simulated() *report.Report {
 }
 
 // mission returns a report on a system without repair.
-func mission() *report.Report {
+func mission() *Report {
 	never := model.Part{Name: "cpu", Automaton: model.NewAutomaton([]model.Mode{{}})}
 	tmr := model.Result{
 		Target: model.Target{Name: "tmr", Kind: "system"},
-		Values: values(model.Exact, map[model.Measure]float64{
+		Values: reporttest.Values(model.Exact, map[model.Measure]float64{
 			model.Availability:   0,
 			model.Unavailability: 1,
 			model.Nines:          0,
@@ -199,7 +169,7 @@ func mission() *report.Report {
 
 // withDistributions returns a report with distributions. Its estimates include two-sided and one-sided intervals,
 // certain values and unknown values.
-func withDistributions() *report.Report {
+func withDistributions() *Report {
 	r := simulated()
 	few := func(mean model.Estimate, q ...model.Estimate) model.Spread {
 		s := model.Spread{Count: 1000, Mean: mean}
@@ -241,93 +211,48 @@ func withDistributions() *report.Report {
 			Name: strings.Repeat("x", i+1), Kind: kind, Begins: of(share, share-0.01, share+0.01), Ends: of(0.001, 0, 0.001),
 		})
 	}
-	r.Results[0].Spread = report.NewDistributions(d)
+	r.Results[0].Spread = newDistributions(d)
 	r.Results[1].Kind = "service"
-	r.Results[1].Spread = report.NewDistributions(&model.Distributions{})
+	r.Results[1].Spread = newDistributions(&model.Distributions{})
 	r.Results = append(r.Results, r.Results[1], r.Results[1])
 	return r
 }
 
 // TestGolden compares each report in each format with a file in testdata. UPDATE=1 rewrites the files.
 func TestGolden(t *testing.T) {
-	tests := []struct {
-		file   string
-		report *report.Report
-		format string
-		style  layout.Style
-	}{
-		{"analytic.txt", analytic(), "text", layout.NewStyle(80, false)},
-		{"analytic.wide.txt", analytic(), "text", layout.NewStyle(140, false)},
-		{"analytic.colour.txt", analytic(), "text", layout.NewStyle(80, true)},
-		{"analytic.json", analytic(), "json", layout.Style{}},
-		{"analytic.csv", analytic(), "csv", layout.Style{}},
-		{"analytic.md", analytic(), "markdown", layout.Style{}},
-		{"simulated.txt", simulated(), "text", layout.NewStyle(80, false)},
-		{"simulated.json", simulated(), "json", layout.Style{}},
-		{"simulated.csv", simulated(), "csv", layout.Style{}},
-		{"simulated.md", simulated(), "markdown", layout.Style{}},
-		{"spread.txt", withDistributions(), "text", layout.NewStyle(80, false)},
-		{"spread.json", withDistributions(), "json", layout.Style{}},
-		{"spread.csv", withDistributions(), "csv", layout.Style{}},
-		{"spread.md", withDistributions(), "markdown", layout.Style{}},
-		{"mission.txt", mission(), "text", layout.NewStyle(80, false)},
-	}
-	for _, test := range tests {
-		t.Run(test.file, func(t *testing.T) {
-			golden(t, test.file, func(w io.Writer) error { return Write(w, test.report, test.format, test.style) })
-		})
+	for file, got := range map[string]string{
+		"analytic.txt":        analytic().Text(layout.NewStyle(80, false)),
+		"analytic.wide.txt":   analytic().Text(layout.NewStyle(140, false)),
+		"analytic.colour.txt": analytic().Text(layout.NewStyle(80, true)),
+		"analytic.json":       ToJSON(analytic().JSONForm()),
+		"analytic.csv":        analytic().CSV(),
+		"analytic.md":         analytic().Document(math.MaxInt).Markdown(),
+		"simulated.txt":       simulated().Text(layout.NewStyle(80, false)),
+		"simulated.json":      ToJSON(simulated().JSONForm()),
+		"simulated.csv":       simulated().CSV(),
+		"simulated.md":        simulated().Document(math.MaxInt).Markdown(),
+		"spread.txt":          withDistributions().Text(layout.NewStyle(80, false)),
+		"spread.json":         ToJSON(withDistributions().JSONForm()),
+		"spread.csv":          withDistributions().CSV(),
+		"spread.md":           withDistributions().Document(math.MaxInt).Markdown(),
+		"mission.txt":         mission().Text(layout.NewStyle(80, false)),
+	} {
+		t.Run(file, func(t *testing.T) { reporttest.Golden(t, "testdata/"+file, got) })
 	}
 }
 
 // TestWidth checks that text output fits the terminal and has no trailing spaces.
 func TestWidth(t *testing.T) {
 	for _, columns := range []int{60, 80, 100} {
-		for _, r := range []*report.Report{analytic(), simulated(), withDistributions(), mission()} {
-			var b strings.Builder
-			if err := Write(&b, r, "text", layout.NewStyle(columns, false)); err != nil {
-				t.Fatal(err)
-			}
-			for line := range strings.Lines(b.String()) {
-				line = strings.TrimSuffix(line, "\n")
-				if n := len([]rune(line)); n > columns || strings.HasSuffix(line, " ") {
-					t.Errorf("at %d columns %d: %q", columns, n, line)
-				}
-			}
+		for _, r := range []*Report{analytic(), simulated(), withDistributions(), mission()} {
+			reporttest.Fits(t, r.Text(layout.NewStyle(columns, false)), columns)
 		}
 	}
-}
-
-// golden compares the output of write with the named file in testdata. UPDATE=1 rewrites the file.
-func golden(t *testing.T, name string, write func(io.Writer) error) {
-	t.Helper()
-	var b strings.Builder
-	if err := write(&b); err != nil {
-		t.Fatal(err)
-	}
-	file := filepath.Join("testdata", name)
-	if os.Getenv("UPDATE") != "" {
-		if err := os.WriteFile(file, []byte(b.String()), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), b.String()); diff != "" {
-		t.Errorf("-want +got\n%s", diff)
-	}
-}
-
-// Write renders an output into w.
-func Write(w io.Writer, o report.Output, format string, style layout.Style) error {
-	_, err := io.WriteString(w, Render(o, format, style))
-	return err
 }
 
 // newReport returns a report on a system with some results.
-func newReport(command, file string, sys *model.System, results ...model.Result) *report.Report {
-	r := report.New(command, report.NewInput(file, "", nil, sys), sys)
+func newReport(command, file string, sys *model.System, results ...model.Result) *Report {
+	r := New(command, NewInput(file, "", nil, sys), sys)
 	r.SetResults(results)
 	return &r
 }

@@ -1,16 +1,14 @@
-package render
+package explained
 
 import (
-	"io"
 	"math"
 	"math/big"
 	"strings"
 	"testing"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/report/explained"
-	"nines/cmd/internal/output/report/plans"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/reporttest"
 	"nines/model"
 )
 
@@ -23,7 +21,7 @@ func eventAt(name, cause string, p float64, line int) model.Event {
 }
 
 // sampleExplanation returns a report with every kind of table, and with names that must be escaped.
-func sampleExplanation() *explained.Explained {
+func sampleExplanation() *Explained {
 	many := []string{"a", "b", "c", "d", "e", "f", "g", "h"}
 	db := eventAt("db", "component", 4e-4, 12)
 	db.Title = "Database"
@@ -36,7 +34,7 @@ func sampleExplanation() *explained.Explained {
 	shop := model.Explanation{
 		Result: model.Result{
 			Target: model.Target{Name: "shop", Title: "The <b>shop", Kind: "service"},
-			Values: values(model.Exact, map[model.Measure]float64{
+			Values: reporttest.Values(model.Exact, map[model.Measure]float64{
 				model.Availability:   0.9995,
 				model.Unavailability: 5e-4,
 				model.Nines:          3.30103,
@@ -141,7 +139,7 @@ func sampleExplanation() *explained.Explained {
 	probe := model.Explanation{
 		Result: model.Result{
 			Target: model.Target{Name: "probe", Kind: "system"},
-			Values: values(model.Exact, map[model.Measure]float64{model.PointAvailability: 0.75}),
+			Values: reporttest.Values(model.Exact, map[model.Measure]float64{model.PointAvailability: 0.75}),
 		},
 		At:      5000 * 3600,
 		Down:    0.25,
@@ -170,14 +168,14 @@ func sampleExplanation() *explained.Explained {
 	never := model.Explanation{
 		Result: model.Result{
 			Target: model.Target{Name: "never", Kind: "system"},
-			Values: values(model.Exact, map[model.Measure]float64{model.Unavailability: 0}),
+			Values: reporttest.Values(model.Exact, map[model.Measure]float64{model.Unavailability: 0}),
 		},
 		Cuts: model.Cuts{Count: big.NewInt(0), Coherent: true, Bound: math.NaN()},
 	}
 	untold := model.Explanation{
 		Result: model.Result{
 			Target: model.Target{Name: "huge", Kind: "system"},
-			Values: values(model.Exact, map[model.Measure]float64{
+			Values: reporttest.Values(model.Exact, map[model.Measure]float64{
 				model.Availability: 0.9, model.Unavailability: 0.1, model.Nines: 1, model.Downtime: model.Year / 10,
 			}),
 		},
@@ -188,7 +186,7 @@ func sampleExplanation() *explained.Explained {
 		shop.Cuts.Joint[i].Failing = 1
 	}
 	shop.Cuts.Joint[3].Failing, shop.Cuts.Joint[4].Failing = 0.25, 0.25
-	r := &explained.Explained{
+	r := &Explained{
 		Explanations: []model.Explanation{shop, probe, never, untold},
 		Columns:      []string{"birnbaum", "rrw", "outages"},
 		Rows:         5,
@@ -213,10 +211,9 @@ func sampleExplanation() *explained.Explained {
 			},
 		},
 	}
-	r.Report = *newReport("explain", "shop.nines", &model.System{
-		Title:   "A \x1b[31mshop",
-		Targets: []model.Target{shop.Target},
-	}, shop.Result, probe.Result, never.Result, untold.Result)
+	sys := &model.System{Title: "A \x1b[31mshop", Targets: []model.Target{shop.Target}}
+	r.Report = report.New("explain", report.NewInput("shop.nines", "", nil, sys), sys)
+	r.SetResults([]model.Result{shop.Result, probe.Result, never.Result, untold.Result})
 	r.Diagnostics = []model.Diagnostic{
 		{Severity: model.Note, Code: "N204", Summary: "The time to failure was not calculated for shop."},
 		{Severity: model.Note, Code: "N207", Summary: "The causes of downtime are unknown for huge."},
@@ -225,12 +222,12 @@ func sampleExplanation() *explained.Explained {
 }
 
 // tree returns the explanation of the top event of a small fault tree.
-func tree() *explained.Explained {
+func tree() *Explained {
 	e := eventAt("pump", "component", 0.01, 5)
-	r := &explained.Explained{Rows: 5, Explanations: []model.Explanation{{
+	r := &Explained{Rows: 5, Explanations: []model.Explanation{{
 		Result: model.Result{
 			Target: model.Target{Name: "top", Kind: "system"},
-			Values: values(model.Exact, map[model.Measure]float64{model.Unavailability: 0.0101}),
+			Values: reporttest.Values(model.Exact, map[model.Measure]float64{model.Unavailability: 0.0101}),
 			Budget: []model.Cost{{Name: "pump", Cause: "component", Share: 1, Down: 0.0101 * model.Year, Pos: atLine(5)}},
 		},
 		Down:    0.0101,
@@ -249,31 +246,28 @@ func tree() *explained.Explained {
 			},
 		},
 	}}}
-	r.Report = *newReport("explain", "tree.xml", &model.System{}, r.Explanations[0].Result)
+	r.Report = report.New("explain", report.Input{File: "tree.xml"}, &model.System{})
+	r.SetResults([]model.Result{r.Explanations[0].Result})
 	r.FaultTree = true
 	return r
 }
 
+// textOf returns r as text for a terminal with the given number of columns.
+func textOf(r *Explained, columns int) string {
+	return r.Document(columns - 1).Text(layout.NewStyle(columns, false))
+}
+
 // TestExplainGolden compares explanations in each format with files in testdata. UPDATE=1 rewrites the files.
 func TestExplainGolden(t *testing.T) {
-	tests := []struct {
-		file    string
-		report  *explained.Explained
-		format  string
-		columns int
-	}{
-		{"explained.txt", sampleExplanation(), "text", 80},
-		{"explained.wide.txt", sampleExplanation(), "text", 100},
-		{"explained.json", sampleExplanation(), "json", 80},
-		{"explained.md", sampleExplanation(), "markdown", 80},
-		{"tree.txt", tree(), "text", 80},
-		{"tree.json", tree(), "json", 80},
-	}
-	for _, test := range tests {
-		t.Run(test.file, func(t *testing.T) {
-			style := layout.NewStyle(test.columns, false)
-			golden(t, test.file, func(w io.Writer) error { return Write(w, test.report, test.format, style) })
-		})
+	for file, got := range map[string]string{
+		"explained.txt":      textOf(sampleExplanation(), 80),
+		"explained.wide.txt": textOf(sampleExplanation(), 100),
+		"explained.json":     report.ToJSON(sampleExplanation().JSONForm()),
+		"explained.md":       sampleExplanation().Document(math.MaxInt).Markdown(),
+		"tree.txt":           textOf(tree(), 80),
+		"tree.json":          report.ToJSON(tree().JSONForm()),
+	} {
+		t.Run(file, func(t *testing.T) { reporttest.Golden(t, "testdata/"+file, got) })
 	}
 }
 
@@ -285,33 +279,10 @@ func TestExplainDead(t *testing.T) {
 		Result: model.Result{Target: model.Target{Name: "cut off", Kind: "system"}}, Down: 1,
 		Cuts: model.Cuts{Count: big.NewInt(1), Coherent: true, Listed: []model.Cut{{Probability: 1}}},
 	}}
-	var b strings.Builder
-	if err := Write(&b, r, "text", layout.NewStyle(80, false)); err != nil {
-		t.Fatal(err)
-	}
-	text := b.String()
+	text := textOf(r, 80)
 	blamesFailures := strings.Contains(text, "point of failure") || strings.Contains(text, "cut set")
 	if !strings.Contains(text, "Some requests fail even when every component is up") || blamesFailures {
 		t.Errorf("got %s", text)
-	}
-}
-
-// TestEventLabelsMatchCauses checks that explain and eval call a cause by the same name.
-func TestEventLabelsMatchCauses(t *testing.T) {
-	kinds := strings.Fields("component domain itself deploys takeover common_cause shock " +
-		"link partition maintenance messages errors timeout demand")
-	causes := []model.Cost{
-		{Name: "db" + model.DetectionSuffix, Cause: "component"},
-		{Name: "maintenance", Cause: "maintenance"},
-	}
-	for _, kind := range kinds {
-		causes = append(causes, model.Cost{Name: "db", Cause: kind})
-	}
-	for _, c := range causes {
-		event := model.Event{Name: c.Name, Cause: c.Cause}.Label()
-		if cause := (summary.Cause{Cost: c}).Label(); event != cause {
-			t.Errorf("the event is called %q, and the cause %q", event, cause)
-		}
 	}
 }
 
@@ -320,34 +291,16 @@ func TestFixesNotCalculated(t *testing.T) {
 	r := sampleExplanation()
 	r.Explanations = r.Explanations[3:]
 	r.Explanations[0].Untried = 1
-	if text := Render(r, "text", layout.NewStyle(80, false)); !strings.Contains(text, "Fixes were not calculated") {
-		t.Errorf("explain: got %s", text)
-	}
-	before := model.Value{Measure: model.Unavailability, Method: model.Exact, Value: 0.1}
-	wants := map[bool]string{true: "none of the changes tried", false: "Some changes were not calculated"}
-	for proven, want := range wants {
-		plan := model.Plan{Target: r.Explanations[0].Target, Allowed: 0.001, Before: before, After: before, Proven: proven}
-		improved := &plans.Improved{Report: r.Report, Plans: []model.Plan{plan}}
-		if text := Render(improved, "text", layout.NewStyle(80, false)); !strings.Contains(text, want) {
-			t.Errorf("improve: got %s, want %q", text, want)
-		}
+	if text := textOf(r, 80); !strings.Contains(text, "Fixes were not calculated") {
+		t.Errorf("got %s", text)
 	}
 }
 
 // TestExplainWidth checks that the text of explain fits the terminal and has no trailing spaces.
 func TestExplainWidth(t *testing.T) {
 	for _, columns := range []int{60, 80, 100} {
-		for _, r := range []*explained.Explained{sampleExplanation(), tree()} {
-			var b strings.Builder
-			if err := Write(&b, r, "text", layout.NewStyle(columns, false)); err != nil {
-				t.Fatal(err)
-			}
-			for line := range strings.Lines(b.String()) {
-				line = strings.TrimSuffix(line, "\n")
-				if n := len([]rune(line)); n > columns || strings.HasSuffix(line, " ") {
-					t.Errorf("at %d columns %d: %q", columns, n, line)
-				}
-			}
+		for _, r := range []*Explained{sampleExplanation(), tree()} {
+			reporttest.Fits(t, textOf(r, columns), columns)
 		}
 	}
 }

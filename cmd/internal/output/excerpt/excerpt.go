@@ -1,3 +1,5 @@
+// Package excerpt prints errors, warnings and notes as a compiler does: each with its source line, an underline and the
+// suggested action.
 package excerpt
 
 import (
@@ -10,7 +12,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"nines/cmd/internal/output/layout"
-	"nines/cmd/internal/output/phrase"
+	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -43,7 +45,7 @@ func countBySeverity(list []model.Diagnostic) string {
 	for severity, n := range counts {
 		if n > 0 {
 			name := model.Severity(severity).String()
-			words = append(words, phrase.Plural(n, "1 "+name, "%d "+name+"s"))
+			words = append(words, quantity.Plural(n, "1 "+name, "%d "+name+"s"))
 		}
 	}
 	return strings.Join(words, ", ")
@@ -195,22 +197,22 @@ func newSourceView(runes []rune, pos model.Pos, room int) sourceView {
 			lead = "…"
 		}
 		const ellipses = 2 // columns for lead and tail
-		marked, tail = phrase.Truncate(marked, room-runesWidth(before)-ellipses)
+		marked, tail = layout.Truncate(marked, room-runesWidth(before)-ellipses)
 		if tail == "" {
-			after, tail = phrase.Truncate(after, room-runesWidth(before, marked)-ellipses)
+			after, tail = layout.Truncate(after, room-runesWidth(before, marked)-ellipses)
 		} else { // not even the marked range fits
 			after = nil
 		}
 	}
-	text := lead + phrase.ExpandTabs(string(slices.Concat(before, marked, after))) + tail
-	start := layout.Width(lead + phrase.ExpandTabs(string(before)))
-	end := layout.Width(lead + phrase.ExpandTabs(string(before)+string(marked)))
+	text := lead + layout.ExpandTabs(string(slices.Concat(before, marked, after))) + tail
+	start := layout.Width(lead + layout.ExpandTabs(string(before)))
+	end := layout.Width(lead + layout.ExpandTabs(string(before)+string(marked)))
 	return sourceView{text: strings.TrimRight(text, " "), offset: start, length: max(1, end-start)}
 }
 
 // runesWidth returns the number of columns that the parts take up when they are joined and their tabs are expanded.
 func runesWidth(parts ...[]rune) int {
-	return layout.Width(phrase.ExpandTabs(string(slices.Concat(parts...))))
+	return layout.Width(layout.ExpandTabs(string(slices.Concat(parts...))))
 }
 
 // lastColumns returns a suffix of r that has at most width runes and fits into width columns.

@@ -1,11 +1,11 @@
-package report
+package summary
 
 import (
 	"math"
 	"slices"
+	"strings"
 	"testing"
 
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -19,18 +19,18 @@ func TestCauses(t *testing.T) {
 	for i := range 12 {
 		budget = append(budget, cost(string(rune('a'+i)), 0.01*float64(12-i)/6))
 	}
-	list, rest := summary.Causes(budget, false)
+	list, rest := Causes(budget, false)
 	if got := list[0].Label() + ", " + list[1].Label(); got != "zone[1], zone[2..3]" {
 		t.Errorf("got %s", got)
 	}
-	if len(list) != maxCauses || len(rest.Entries) != 6 {
-		t.Errorf("%d causes and %d more, want %d and 6", len(list), len(rest.Entries), maxCauses)
+	if len(list) != MaxCauses || len(rest.Entries) != 6 {
+		t.Errorf("%d causes and %d more, want %d and 6", len(list), len(rest.Entries), MaxCauses)
 	}
 	links := []model.Cost{
 		{Name: "zone[1] - zone[2]", Cause: "link", Share: 0.5},
 		{Name: "zone[1] - zone[3]", Cause: "link", Share: 0.5},
 	}
-	apart, _ := summary.Causes(links, false)
+	apart, _ := Causes(links, false)
 	if len(apart) != 2 || apart[1].Label() != "zone[1] - zone[3] (link failures)" {
 		t.Errorf("links are %v", apart)
 	}
@@ -38,7 +38,7 @@ func TestCauses(t *testing.T) {
 	for i := range 12 {
 		deploys = append(deploys, model.Cost{Name: string(rune('a' + i)), Cause: "deploys", Share: 0.0625})
 	}
-	together, _ := summary.Causes(deploys, false)
+	together, _ := Causes(deploys, false)
 	if len(together) != 2 || together[0].Label() != "a, b, c and 9 more (bad deploys)" || together[0].Share != 0.75 {
 		t.Errorf("deploys are %v", together)
 	}
@@ -47,22 +47,22 @@ func TestCauses(t *testing.T) {
 	regional[11].Name = "region[2].api"
 	regional[12].Name = "region[1].api"
 	// Together they are twice as large as the others, so they get a row of their own.
-	if rows, _ := summary.Causes(regional, false); len(rows) != 3 || rows[2].Name() != "region.api x 2" {
+	if rows, _ := Causes(regional, false); len(rows) != 3 || rows[2].Name() != "region.api x 2" {
 		t.Errorf("large regional deploys are %v", rows)
 	}
 	regional[11].Share = 0.04
 	regional[12].Share = 0.04
-	if rows, _ := summary.Causes(regional, false); rows[0].Name() != "region.api, a and 9 more" {
+	if rows, _ := Causes(regional, false); rows[0].Name() != "region.api, a and 9 more" {
 		t.Errorf("regional deploys are %s", rows[0].Name())
 	}
 	// Deploys stay apart if there are few of them, or if there are no other causes.
 	for _, few := range [][]model.Cost{deploys[:5], deploys[1:]} {
-		apart, _ := summary.Causes(few, false)
+		apart, _ := Causes(few, false)
 		if apart[1].Label() != "a (bad deploys)" && apart[1].Label() != "b (bad deploys)" {
 			t.Errorf("%d causes are %v", len(few), apart)
 		}
 	}
-	if each, _ := summary.Causes(deploys, true); len(each) != 13 {
+	if each, _ := Causes(deploys, true); len(each) != 13 {
 		t.Errorf("each of the deploys is %v", each)
 	}
 	sum := rest.Share
@@ -75,5 +75,24 @@ func TestCauses(t *testing.T) {
 	}
 	if math.Abs(sum-want) > 1e-12 {
 		t.Errorf("the shares add up to %g, want %g", sum, want)
+	}
+}
+
+// TestEventLabelsMatchCauses checks that explain and eval call a cause by the same name.
+func TestEventLabelsMatchCauses(t *testing.T) {
+	kinds := strings.Fields("component domain itself deploys takeover common_cause shock " +
+		"link partition maintenance messages errors timeout demand")
+	causes := []model.Cost{
+		{Name: "db" + model.DetectionSuffix, Cause: "component"},
+		{Name: "maintenance", Cause: "maintenance"},
+	}
+	for _, kind := range kinds {
+		causes = append(causes, model.Cost{Name: "db", Cause: kind})
+	}
+	for _, c := range causes {
+		event := model.Event{Name: c.Name, Cause: c.Cause}.Label()
+		if cause := (Cause{Cost: c}).Label(); event != cause {
+			t.Errorf("the event is called %q, and the cause %q", event, cause)
+		}
 	}
 }

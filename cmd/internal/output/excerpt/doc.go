@@ -1,2 +1,0 @@
-// Package excerpt prints diagnostics with their source lines.
-package excerpt

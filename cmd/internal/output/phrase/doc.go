@@ -1,2 +1,0 @@
-// Package phrase has small helpers for sentences.
-package phrase

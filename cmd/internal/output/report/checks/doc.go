@@ -1,2 +1,0 @@
-// Package checks holds and writes the output of check, also for CI systems.
-package checks

@@ -1,2 +1,0 @@
-// Package diffs holds and writes the output of diff.
-package diffs

@@ -1,2 +1,0 @@
-// Package explained holds and writes the output of explain.
-package explained

@@ -1,0 +1,40 @@
+package plans
+
+import (
+	"strings"
+
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/plots"
+	"nines/cmd/internal/output/report/explained"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// Chart shows how the downtime falls with each step of a plan.
+func (r *Improved) Chart(p *model.Plan) *chart.Table {
+	words := plots.PlanWords{Outcome: r.outcome(p)}
+	for _, s := range p.Steps {
+		words.Actions = append(words.Actions, explained.Action(&r.Report, s.Improvement))
+		if p.Priced {
+			words.Prices = append(words.Prices, r.priceLabel(p, &s))
+		}
+	}
+	g := plots.Plan(plots.Design{Source: r.Phrases(), System: r.System}, p, words)
+	if p.StillMissed != nil {
+		g.SetAlert("Missed with this plan: " + strings.Join(p.StillMissed, "; ") + ".")
+	}
+	return g
+}
+
+// priceLabel returns the cost of a step in the chart of a plan that uses prices. A step without
+// a price has an unknown price if it is a purchase, and otherwise costs engineering effort.
+func (r *Improved) priceLabel(p *model.Plan, s *model.Step) string {
+	switch {
+	case summary.HasPrice(*s):
+		cost, _ := stepPrice(p, s)
+		return strings.TrimSpace(cost+" "+r.Currency()) + "/mo"
+	case summary.IsPurchase(s.Change):
+		return "price unknown"
+	}
+	return "engineering effort"
+}

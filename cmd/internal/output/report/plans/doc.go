@@ -1,2 +1,0 @@
-// Package plans holds and writes the output of improve.
-package plans

@@ -1,0 +1,87 @@
+package plans
+
+import (
+	"math"
+
+	"nines/cmd/internal/output/report"
+	"nines/model"
+)
+
+// jsonImproved is the JSON of improve: the fields of a report, followed by the plans.
+type jsonImproved struct {
+	report.Report
+	Plans []plan `json:"plans"` // a plan for each service or system that has a target
+}
+
+type plan struct {
+	Name           string               `json:"name"`                                // the name of the service or system
+	To             float64              `json:"to" schema:"probability"`             // the availability to reach
+	Allowed        float64              `json:"allowed" schema:"probability"`        // the unavailability that the target allows
+	Before         float64              `json:"before" schema:"probability"`         // the unavailability without changes
+	Unavailability float64              `json:"unavailability" schema:"probability"` // the unavailability after all changes
+	Method         model.Method         `json:"method" schema:"method"`              // how before and unavailability were obtained
+	Reached        bool                 `json:"reached"`                             // true if the changes reach the target
+	Undecided      string               `json:"undecided,omitempty"`                 // why reached is false although the unavailability meets the target
+	Proven         bool                 `json:"proven"`                              // the search was exhaustive among the changes that nines tries
+	Cost           *float64             `json:"cost,omitempty"`                      // added cost per month of all changes; absent if prices are not used
+	Changes        []report.Step        `json:"changes"`                             // the changes to make
+	Softenable     []string             `json:"softenable,omitempty"`                // dependencies for which --soften would save much downtime
+	StillMissed    []string             `json:"still_missed,omitempty"`              // the requirements that no plan aims for, and that are missed after all changes
+	Obstacles      []string             `json:"obstacles,omitempty"`                 // the met requirements that rule out the first choice of the search
+	Partial        bool                 `json:"partial,omitempty"`                   // the search was interrupted
+	Windows        *windowGoal          `json:"windows,omitempty"`                   // the requirement on a share of good windows that the plan aims for; allowed is 1 if there is no other target
+	WindowMiss     *report.MeasureValue `json:"window_miss,omitempty"`               // the simulated share of windows that would miss the target after all changes; at is the length of a window
+	InTheWay       []left               `json:"in_the_way,omitempty"`                // the causes of the remaining downtime, if the target is not reached
+}
+
+type windowGoal struct {
+	Requirement string  `json:"requirement"`                 // the requirement as text
+	Before      float64 `json:"before" schema:"probability"` // the simulated share of good windows without changes
+	After       float64 `json:"after" schema:"probability"`  // the simulated share of good windows after all changes
+}
+
+type left struct {
+	Name     string  `json:"name"`                     // the stable identifier of the cause
+	Cause    string  `json:"cause" schema:"cause"`     // the kind of cause
+	Downtime float64 `json:"downtime" schema:"amount"` // the downtime that remains from this cause, in seconds per year
+}
+
+// JSONForm returns the value to encode as JSON: the report and its plans.
+func (r *Improved) JSONForm() any {
+	out := jsonImproved{Report: r.Report, Plans: []plan{}}
+	for _, p := range r.Plans {
+		entry := plan{
+			Name:           p.Target.Name,
+			To:             1 - p.Allowed,
+			Allowed:        p.Allowed,
+			Before:         p.Before.Value,
+			Unavailability: p.After.Value,
+			Method:         p.Method(),
+			Reached:        p.Reached,
+			Undecided:      p.Undecided,
+			Proven:         p.Proven,
+			Changes:        report.NewSteps(&p),
+			Softenable:     p.Softenable,
+			StillMissed:    p.StillMissed,
+			Obstacles:      p.Obstacles,
+			Partial:        p.Partial,
+		}
+		if w := p.Windows; w != nil {
+			entry.Windows = &windowGoal{Requirement: w.Requirement.Text, Before: w.Before.Value, After: w.After.Value}
+		}
+		if p.WindowMiss != nil {
+			missed := report.NewMeasureValue(*p.WindowMiss)
+			entry.WindowMiss = &missed
+		}
+		if p.Priced {
+			entry.Cost = &p.Cost
+		}
+		for _, c := range p.Left { // the causes of the remaining downtime
+			if !math.IsNaN(c.Down) {
+				entry.InTheWay = append(entry.InTheWay, left{Name: c.Name, Cause: c.Cause, Downtime: c.Down})
+			}
+		}
+		out.Plans = append(out.Plans, entry)
+	}
+	return out
+}

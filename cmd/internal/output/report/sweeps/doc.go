@@ -1,2 +1,0 @@
-// Package sweeps holds and writes the output of sweep.
-package sweeps

@@ -1,2 +1,0 @@
-// Package webpage writes the HTML report.
-package webpage

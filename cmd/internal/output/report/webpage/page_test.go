@@ -1,0 +1,55 @@
+package webpage
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/checks"
+	"nines/cmd/internal/output/report/explained"
+	"nines/cmd/internal/output/report/reporttest"
+	"nines/model"
+)
+
+// pageWith returns the HTML for a model that has text as its title, its source and a warning on its second line.
+func pageWith(t *testing.T, text string) string {
+	t.Helper()
+	result := reporttest.Result("shop", 1e-3, 1e6)
+	sys := &model.System{Title: text, Targets: []model.Target{result.Target}}
+	r := report.New("eval", report.NewInput("shop.nines", "", nil, sys), sys)
+	r.SetResults([]model.Result{result})
+	r.Diagnostics = report.Diagnostics{{Severity: model.Warning, Summary: text, Pos: model.Pos{File: r.File, Line: 2}}}
+	p := &Page{
+		Answer:    &r,
+		Required:  checks.New([]checks.Check{{Report: r}}, nil),
+		Explained: &explained.Explained{Report: r, Explanations: []model.Explanation{{Result: result, Down: 1e-3}}},
+		Source:    []byte("\n" + text + "\n"),
+	}
+	var b strings.Builder
+	if err := p.HTML(&b); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func TestModelTextIsEscaped(t *testing.T) {
+	page := pageWith(t, "<shop> & co")
+	reporttest.Contains(t, page, "<title>&lt;shop&gt; &amp; co")
+	if strings.Contains(page, "<shop>") {
+		t.Errorf("text from the model became markup:\n%s", page)
+	}
+}
+
+func TestLinksHaveTargets(t *testing.T) {
+	page := pageWith(t, "Shop")
+	links := regexp.MustCompile(`href="#([^"]+)"`).FindAllStringSubmatch(page, -1)
+	if len(links) == 0 {
+		t.Fatal("the page has no links")
+	}
+	for _, link := range links {
+		if n := strings.Count(page, ` id="`+link[1]+`"`); n != 1 {
+			t.Errorf("%s has %d targets", link[0], n)
+		}
+	}
+}
