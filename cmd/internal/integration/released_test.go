@@ -29,10 +29,9 @@ var savedFileTests = []savedFileTest{
 	{command: "render eval.json --format json", want: `"value": 0.9999604667397`},
 	{command: "render check.json", want: "requirements met"},
 	{command: "render check.json --format json", want: `"status": "pass"`},
-	{command: "render diff.json --format json", want: `"change": "changed"`},
 	{needs: "imported.nines", command: "import kubernetes manifests.yaml --update imported.nines", want: "No changes to apply."},
 
-	// The files of versions 1 and 2.
+	// The files of the folders 1 and 2.
 	{needs: "all.part", command: "render sweep.json", want: " undo "},
 	{needs: "all.part", command: "render sweep.json --format json", want: `"undo"`},
 	{needs: "all.part", command: "render simulate.json", want: "shop: averages and percentiles"},
@@ -40,7 +39,8 @@ var savedFileTests = []savedFileTest{
 	{needs: "all.part", command: "merge all.part", want: "60 runs"},
 	{needs: "all.part", command: "simulate shop.nines --runs 20 --resume half.checkpoint", want: "60 runs"},
 
-	// The files of version 2.1 and later.
+	// The files of the other folders.
+	{needs: "1.part", command: "render simulate.json", want: " runs"},
 	{needs: "1.part", command: "render simulate.json --format json", want: `"method": "simulated"`},
 	{needs: "1.part", command: "render merged.json", want: "600 runs"},
 	{needs: "1.part", command: "merge 1.part 2.part", want: "600 runs"},
@@ -48,6 +48,8 @@ var savedFileTests = []savedFileTest{
 	{needs: "cloud.nines", command: "import terraform terraform --update cloud.nines"},
 	{needs: "cloud.nines", command: "eval cloud.nines", want: "available"},
 }
+
+const emptyDiff = "No results change"
 
 // renderedDiffs holds a part of the output of `render diff.json` for each folder.
 var renderedDiffs = map[string]string{
@@ -59,12 +61,15 @@ var renderedDiffs = map[string]string{
 	"2.4": "Only other measures change (see --all): shop",
 	"2.5": "Only other measures change (see --all): shop",
 	"2.6": "Only other measures change (see --all): shop",
+	"2.7": "Only other measures change (see --all): shop",
 
+	"1-shards":  emptyDiff,
+	"2-shards":  emptyDiff,
 	"2.6-1.2.0": "Only other measures change (see --all): shop",
 }
 
 // TestReleased opens the files that earlier versions wrote. Each folder is named after the version of the JSON format
-// that its release wrote. If that name was taken, the release's number follows it.
+// that its release wrote. If that name was taken, a suffix follows it, such as the release's number.
 func TestReleased(t *testing.T) {
 	folders, err := filepath.Glob(repo + "/testdata/released/*")
 	if err != nil || len(folders) != len(renderedDiffs) {
@@ -80,10 +85,20 @@ func TestReleased(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Chdir(dir)
+			imported, _ := os.ReadFile("imported.nines") // The oldest folders have none.
 			for _, test := range savedFileTests {
 				test.run(t)
 			}
-			savedFileTest{command: "render diff.json", want: renderedDiffs[filepath.Base(folder)]}.run(t)
+			if updated, _ := os.ReadFile("imported.nines"); !bytes.Equal(updated, imported) {
+				t.Errorf("an update from the same manifests changed imported.nines:\n%s", updated)
+			}
+			diff := renderedDiffs[filepath.Base(folder)]
+			change := `"change": "changed"`
+			if diff == emptyDiff {
+				change = `"change": "unchanged"`
+			}
+			savedFileTest{command: "render diff.json", want: diff}.run(t)
+			savedFileTest{command: "render diff.json --format json", want: change}.run(t)
 		})
 	}
 }
@@ -121,10 +136,19 @@ func (test savedFileTest) run(t *testing.T) {
 	}
 }
 
-// TestReleasedFlags checks that every command still has the flags that it had in the last release.
+// TestReleasedFlags checks that every command still has the flags that it had in any release.
 func TestReleasedFlags(t *testing.T) {
+	files, err := filepath.Glob(repo + "/testdata/released/*/flags.txt")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("%d lists of flags, %v", len(files), err)
+	}
+	var lines []string
+	for _, file := range files {
+		lines = slices.AppendSeq(lines, strings.Lines(read(t, file)))
+	}
+	slices.Sort(lines)
 	helps := map[string]string{}
-	for line := range strings.Lines(read(t, repo+"/testdata/released/2.6-1.2.0/flags.txt")) {
+	for _, line := range slices.Compact(lines) {
 		command, flag, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if helps[command] == "" {
 			_, helps[command], _ = run(command, "--help")
