@@ -35,7 +35,7 @@ const (
 )
 
 // corpus holds glob patterns for the files to mutate.
-const corpus = "examples/*.nines testdata/*.nines testdata/reference/*"
+const corpus = "examples/*.nines testdata/*.nines testdata/reference/*.*"
 
 // commands lists the commands to pick from. A repeated line is picked more often. ORIGINAL becomes the path of the
 // unchanged file.

@@ -13,11 +13,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [test, long, lint, race, api]
+        step: [test, long, lint, race, api, release, reference]
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # the step api compares with the last release
+          fetch-depth: 0 # the steps api and release compare with the last release
       - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
