@@ -113,16 +113,16 @@ func check(p *cli.Program, args []string, f *checkFlags) error {
 		}
 	}
 	f.OneFix = !cli.IncludesJSON(outputs)
-	f.usedFiles = sync.OnceValues(func() (map[string]bool, error) { return usedFiles(p, files) })
-	checks, err := checkAll(p, files, f)
+	f.usedFiles = sync.OnceValues(func() (map[string]bool, error) { return p.Files.UsedBy(files) })
+	result, err := checkAll(p, files, f)
 	if err != nil {
 		return err
 	}
-	p.Stop.IsDecided = !checks.Undecided() && f.stopped == nil
-	if err := p.PublishAll(outputs, checks); err != nil {
+	p.Stop.IsDecided = !result.Undecided() && f.stopped == nil
+	if err := p.PublishAll(outputs, result); err != nil {
 		return err
 	}
-	return f.outcome(checks)
+	return f.outcome(result)
 }
 
 // findModelFiles expands files, folders and glob patterns to a list of model files. It returns an error if one of the
@@ -227,7 +227,7 @@ func checkScenario(p *cli.Program, paths []string, scenario string, f *checkFlag
 	if err != nil {
 		return checks.Check{}, err
 	}
-	f.slo.addTo(m)
+	f.slo.matcher.AddTo(m)
 	if err := f.excuseCatalog(m); err != nil {
 		return checks.Check{}, err
 	}

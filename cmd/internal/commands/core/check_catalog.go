@@ -4,10 +4,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"nines/cmd/internal/cli"
 	"nines/cmd/internal/input/compiled"
-	"nines/cmd/internal/input/load"
-	"nines/dsl"
 	"nines/model"
 )
 
@@ -29,24 +26,4 @@ func (f *checkFlags) excuseCatalog(m *compiled.Model) error {
 		m.Diagnostics = slices.DeleteFunc(slices.Clone(m.Diagnostics), isUnused)
 	}
 	return nil
-}
-
-// usedFiles returns the absolute paths of the files that some models use directly.
-func usedFiles(p *cli.Program, models []string) (map[string]bool, error) {
-	used := map[string]bool{}
-	for _, file := range models {
-		text, err := p.Files.Read(file)
-		if err != nil {
-			return nil, err
-		}
-		if p.Files.FormatOf(file) != load.Native {
-			continue
-		}
-		for _, name := range dsl.Parse(file, text).Uses() {
-			if path, err := filepath.Abs(filepath.Join(filepath.Dir(file), name)); err == nil {
-				used[path] = true
-			}
-		}
-	}
-	return used, nil
 }

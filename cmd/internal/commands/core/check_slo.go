@@ -3,18 +3,13 @@ package core
 import (
 	"fmt"
 	"slices"
-	"strconv"
 
 	"nines/cmd/internal/analyze/replay"
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/exit"
-	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/slo"
 	"nines/cmd/internal/output/report/checks"
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/quantity"
-	"nines/dsl"
-	"nines/dsl/draft"
 	"nines/model"
 )
 
@@ -24,8 +19,8 @@ type sloFiles struct {
 	renames cli.Renames
 
 	slos        []slo.SLO
-	matched     []bool // by SLO: some model has its service
-	checked     bool   // some SLO got a verdict
+	matcher     *slo.Matcher
+	checked     bool // some SLO got a verdict
 	diagnostics []model.Diagnostic
 }
 
@@ -55,7 +50,7 @@ func readSLOs(p *cli.Program, f *sloFiles) error {
 		return exit.Usage("Give --slo the YAML files of Sloth, Pyrra or OpenSLO.",
 			"There are no SLOs in %s.", lists.Or(f.paths))
 	}
-	f.matched = make([]bool, len(f.slos))
+	f.matcher = slo.NewMatcher(f.slos, f.servicesOf)
 	return nil
 }
 
@@ -67,43 +62,6 @@ func (f *sloFiles) servicesOf(s slo.SLO) []string {
 		}
 	}
 	return s.Services
-}
-
-// addTo makes each SLO whose service is in a model a requirement of that model.
-func (f *sloFiles) addTo(m *compiled.Model) {
-	if m.System == nil || f.slos == nil {
-		return
-	}
-	var services []string
-	for _, s := range f.slos {
-		services = append(services, f.servicesOf(s)...)
-	}
-	inModel := draft.ModelNames(m.Text(), lists.Unique(services))
-	for i, s := range f.slos {
-		if s.Unchecked != "" {
-			continue
-		}
-		for _, service := range f.servicesOf(s) {
-			if m.Require(inModel[service], requirementOf(s, inModel[service])) {
-				f.matched[i] = true
-				break
-			}
-		}
-	}
-}
-
-// requirementOf returns the requirement that an `slo` statement with the same target and window would give.
-func requirementOf(s slo.SLO, service string) model.Requirement {
-	target := strconv.FormatFloat(s.Percent, 'f', -1, 64) + "%"
-	bound, _ := dsl.Probability(target) // slo.Read has checked the range
-	return model.Requirement{
-		Text:    fmt.Sprintf("slo %s %s in %s", service, target, quantity.Literal(s.Window)),
-		Measure: model.Availability,
-		AtLeast: true,
-		Bound:   bound,
-		Window:  s.Window,
-		Pos:     s.Pos,
-	}
 }
 
 // label adds the position and the name of each SLO to its verdict.
@@ -120,30 +78,12 @@ func (f *sloFiles) label(check *checks.Check) {
 	}
 }
 
-// leftOut returns the diagnostics of the files, and one for each SLO that no model was checked against.
+// leftOut returns the diagnostics of the files, and one for each SLO and each --map that had no effect.
 func (f *sloFiles) leftOut() []model.Diagnostic {
-	all := slices.Clone(f.diagnostics)
 	var names []string
-	for i, s := range f.slos {
-		names = append(append(names, s.Name), s.Services...)
-		switch {
-		case s.Unchecked != "":
-			all = append(all, model.Diagnostic{
-				Severity: model.Note,
-				Code:     "N286",
-				Pos:      s.Pos,
-				Summary:  fmt.Sprintf("`%s` (%s:%d) is not checked, because %s.", s.Name, s.Pos.File, s.Pos.Line, s.Unchecked),
-			})
-		case !f.matched[i]:
-			all = append(all, model.Diagnostic{
-				Severity: model.Warning,
-				Code:     "W196",
-				Pos:      s.Pos,
-				Summary: fmt.Sprintf("`%s` is not checked, because no model has a service named %s.",
-					s.Name, lists.Or(f.servicesOf(s))),
-				Help: fmt.Sprintf("Name its service with `--map '%s=NAME'`.", s.Services[0]),
-			})
-		}
+	for _, s := range f.slos {
+		names = append(names, s.Name)
+		names = append(names, s.Services...)
 	}
-	return append(all, replay.UnusedRenames(f.renames, names, "the SLO files")...)
+	return slices.Concat(f.diagnostics, f.matcher.LeftOut(), replay.UnusedRenames(f.renames, names, "the SLO files"))
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -16,15 +15,14 @@ import (
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/cli/flagtype"
-	"nines/cmd/internal/output/report/listings"
+	"nines/cmd/internal/input/fitted"
+	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/safe"
 	"nines/dsl"
 	"nines/dsl/draft"
-	"nines/dsl/syntax"
 	"nines/model"
-	"nines/model/figures"
 	"nines/model/history"
 )
 
@@ -117,19 +115,19 @@ metrics. If you have only request counters, use --error-ratio.`,
 		if err := rejectFlags(c, onlyForServer, "select", "header", "probe", "map", "error-ratio"); err != nil {
 			return err
 		}
-		return fit(p, args[0], f)
+		return fitTable(p, args[0], f)
 	}
 	return c
 }
 
-// fit runs `nines fit`. It estimates failure rates and repair times from a CSV file of incidents, and writes them to
+// fitTable runs `nines fit` on a CSV file of incidents. It estimates failure rates and repair times, and writes them to
 // the output as `param` statements. With --update, it writes them into the params of that model instead.
-func fit(p *cli.Program, file string, f *fitFlags) error {
+func fitTable(p *cli.Program, file string, f *fitFlags) error {
 	incidents, err := readIncidents(p, file, f)
 	if err != nil {
 		return err
 	}
-	priors, err := priors(p, f.known, incidents.Components, f.update)
+	priors, err := readPriors(p, f.known, incidents.Components, f.update)
 	if err != nil {
 		return err
 	}
@@ -175,65 +173,20 @@ func fit(p *cli.Program, file string, f *fitFlags) error {
 		}
 		return err
 	}
-	a := agreementWithLog(p, &logged, fit, sys, f)
-	a.Source = file
-	if slices.ContainsFunc(doubts, func(d model.Diagnostic) bool { return d.Severity == model.Warning }) {
-		a.help = "Start with the warning above, because a misread table can cause this. " + a.help
-	}
-	a.Diagnostics = append(doubts, noteGaps(incidents, fit.From, fit.To)...)
+	a := present.AgreementWithLog(&logged, fit, present.LogOptions{
+		File:      file,
+		Doubts:    append(doubts, present.LogGaps(incidents, fit.From, fit.To)...),
+		HasStart:  f.From != "",
+		HasPriors: f.known != nil,
+		Text:      p.Files.Texts[f.update],
+		System:    sys,
+	})
 	return writeFitted(p, f, a, text, append(inherited, changes...))
 }
 
-// agreementWithLog returns what a model of some incidents must reproduce. sys is the model to update, or nil.
-func agreementWithLog(p *cli.Program, log *history.History, fit *history.Fit, sys *model.System, f *fitFlags) *agreement {
-	a := &agreement{Measured: listings.Measured{From: fit.From, To: fit.To}}
-	a.Remarks = describeColumns(log)
-	_, declared := draft.WithTargets(p.Files.Texts[f.update], fit.Unshared)
-	isAbsent := func(name string) bool { return sys != nil && declared[name] == "" }
-	if unshared := slices.DeleteFunc(slices.Clone(fit.Unshared), isAbsent); len(unshared) > 0 {
-		const listed = 5
-		a.Remarks = append(a.Remarks, "Some incidents of "+safe.Text(lists.And(lists.Few(unshared, listed)))+
-			" name other components too, but count as separate failures. Put the instances that fail together in a `domain`.")
-	}
-	a.help = "Check for incidents that have no end or no length, or that reach beyond the period."
-	switch {
-	case f.From == "":
-		a.help = "Give the period with `--from DATE --to DATE`, so that the first incident counts too."
-	case f.known != nil:
-		a.help = "To use only your own incidents, leave out --known."
-	case sys != nil:
-		a.help = "Run `nines explain MODEL`, and look for failures that count twice or that the table lacks."
-	}
-	counted := *fit
-	var needs map[string][]string
-	inModel := draft.ModelNames(p.Files.Texts[f.update], log.Components)
-	isPartial := map[string]bool{}
-	if sys != nil {
-		counted.Deploys = 0 // a whole model has the bad deploys too
-		needs = replay.HardDependencies(sys, log.Components, inModel, false /* wholeArrays */)
-		for _, t := range sys.Targets {
-			isPartial[t.Name] = partialCalls(sys, t) > 0
-		}
-	}
-	for i := range fit.Components {
-		c := cmp.Or(fit.Components[i].WithShared, &fit.Components[i])
-		listed := log.Unavailability(&counted, c.Name, nil)
-		row := listings.MeasuredRow{Name: c.Name, Downtime: c.Lost, Observed: &listed, Watched: log.Watched(fit, c.Name)}
-		row.Decisive = listed > 0 || c.Failures > 0 // nothing was fitted to any other component
-		// A log need not repeat the outage of a dependency for its callers.
-		if all := log.Unavailability(&counted, c.Name, needs[c.Name]); isPartial[inModel[c.Name]] {
-			row.Unsure = all - listed
-		} else {
-			row.Observed = &all
-		}
-		a.Rows = append(a.Rows, row)
-	}
-	return a
-}
-
 // writeFitted compares a fitted model with its data, and writes both the model and the comparison.
-func writeFitted(p *cli.Program, f *fitFlags, a *agreement, text []byte, changes []string) error {
-	a.isNew = f.update == ""
+func writeFitted(p *cli.Program, f *fitFlags, a *present.Agreement, text []byte, changes []string) error {
+	a.IsNew = f.update == ""
 	text = checkAgreement(p, a, cmp.Or(f.update, f.File), text)
 	err := p.Ctx.Err()
 	switch {
@@ -322,38 +275,23 @@ func (f *fitFlags) addUnits(s string) error {
 	return nil
 }
 
-// instanceCounter returns a function that gives the number of instances behind a component name. The number comes from
-// the first of these sources that has the name:
-//
-//   - given, which holds the values of --units
-//   - the model in modelFile, unless that is "" or the model has errors
-//
-// For any other name, the number is 1.
+// instanceCounter returns a function that gives the number of instances behind a component name. given holds the
+// values of --units, and modelFile is the value of --update.
 func instanceCounter(p *cli.Program, given map[string]int, modelFile string) (func(component string) int, error) {
-	counts := map[string]int{}
-	// normalize turns a name from the incidents or the model into a lowercase identifier, so that the two match.
-	normalize := func(name string) string { return strings.ToLower(syntax.NameFor(name)) }
+	var sys *model.System
 	if modelFile != "" {
 		text, err := p.Files.Read(modelFile)
 		if err != nil {
 			return nil, err
 		}
-		if sys, _ := dsl.Load(modelFile, text, p.DSLOptions()); sys != nil {
-			// Each instance is a separate part. Template is the name of the declaration that it comes from.
-			for _, part := range sys.Parts {
-				counts[normalize(part.Template)]++
-			}
-		}
+		sys, _ = dsl.Load(modelFile, text, p.DSLOptions())
 	}
-	for name, n := range given {
-		counts[normalize(name)] = n
-	}
-	return func(component string) int { return max(counts[normalize(component)], 1) }, nil
+	return fitted.InstanceCounter(given, sys), nil
 }
 
-// priors turns the COMPONENT=KEY pairs of --known into a Bayesian prior for each component. It looks up KEY in the
+// readPriors turns the COMPONENT=KEY pairs of --known into a Bayesian prior for each component. It looks up KEY in the
 // catalog that readCatalog returns for modelFile. An unknown component or key is an error.
-func priors(p *cli.Program, pairs, components []string, modelFile string) (map[string]history.Prior, error) {
+func readPriors(p *cli.Program, pairs, components []string, modelFile string) (map[string]history.Prior, error) {
 	if pairs == nil {
 		return nil, nil
 	}
@@ -380,7 +318,12 @@ func priors(p *cli.Program, pairs, components []string, modelFile string) (map[s
 			return nil, exit.Usage(failure.NearestOr("Run `nines known` to list the entries.", key, keys),
 				"--known names %s, but the catalog has no such entry.", key)
 		}
-		priors[name], err = priorOf(p, &catalog[i])
+		entry := &catalog[i]
+		text, problem := draft.Figure(entry)
+		if problem != nil {
+			return nil, p.RejectFiles([]string{entry.Pos.File}, *problem)
+		}
+		priors[name], err = fitted.Prior(entry, text)
 		if err != nil {
 			return nil, err
 		}
@@ -388,97 +331,16 @@ func priors(p *cli.Program, pairs, components []string, modelFile string) (map[s
 	return priors, nil
 }
 
-// priorOf returns the failure rate and the repair time of a catalog entry as a prior. It returns an error if the entry
-// is invalid or has no failure rate.
-func priorOf(p *cli.Program, entry *figures.Figure) (history.Prior, error) {
-	// Write the entry as model text and compile that, to get its times as numbers.
-	text, problem := draft.Figure(entry)
-	if problem != nil {
-		return history.Prior{}, p.RejectFiles([]string{entry.Pos.File}, *problem)
-	}
-	sys, _ := dsl.Load("", text, dsl.Options{})
-	// The entry must be one component with one failure mode.
-	hasOneMode := len(sys.Parts) == 1 && len(sys.Parts[0].Modes) == 1
-	if !hasOneMode || sys.Parts[0].Bought { // Bought means that the entry gives only a provider's SLA.
-		return history.Prior{}, exit.Usage("Choose an entry that uses `fails every`, such as host.node.",
-			"--known cannot use %s, because that entry has no failure rate.", entry.Key)
-	}
-	mode := &sys.Parts[0].Modes[0]
-	prior := history.Prior{Every: mode.Every.Mean()} // the mean time between failures
-	hasRange := entry.Low != ""
-	if hasRange {
-		// The entry has compiled, so an error here only means that the ends of its range are not durations.
-		prior.Low, _ = dsl.Duration(entry.Low)
-		prior.High, _ = dsl.Duration(entry.High)
-	}
-	if mode.Repair != nil {
-		prior.Repair = mode.Repair.Mean()
-	}
-	return prior, nil
-}
-
 // fittedModel returns the text of a model with the fitted values, and sentences about the changes and the data behind
 // them. If modelFile is "", the model is new. It returns an error if the model can take none of the results.
 func fittedModel(p *cli.Program, modelFile string, fit *history.Fit) (updated []byte, changes []string, err error) {
-	text, params := draft.History(fit)
 	if modelFile == "" {
+		text, _ := draft.History(fit)
 		return text, nil, nil
 	}
-	text, err = readForUpdate(p, modelFile)
+	text, err := readForUpdate(p, modelFile)
 	if err != nil {
 		return nil, nil, err
 	}
-	updated, changes, absent := draft.Fitted(text, fit)
-	switch {
-	case len(absent) != len(params) || fit.Groups != nil || draft.Releases(text, fit) != nil:
-	case fit.Monitored: // a service without outages still has errors
-		var names []string
-		for _, c := range fit.Components {
-			names = append(names, c.Name)
-		}
-		if _, declared := draft.WithTargets(text, names); len(declared) == 0 {
-			const listed = 10
-			return nil, nil, exit.Usage("Give them the names of the model with `--map 'NAME=SERVICE'`.",
-				"There is nothing to update: %s has none of the services in the metrics (%s).",
-				modelFile, lists.Join(names, listed))
-		}
-	case len(params) == 0:
-		return nil, nil, exit.Usage("Run `nines fit` without --update to see what is missing.",
-			"There is nothing to update: the incidents are too few to estimate any param.")
-	default:
-		hint := "Run `nines fit` without --update, and paste its output into the model."
-		if len(fit.Components) == 1 {
-			hint += " If the incidents are about one of its services, use that name in the table, " +
-				"or give it with `--component NAME`."
-		}
-		return nil, nil, exit.Usage(cmp.Or(strings.Join(changes, " "), hint),
-			"There is nothing to update: %s has no param named %s.", modelFile, lists.Or(absent))
-	}
-	if absent != nil {
-		changes = append(changes,
-			"Some results were not used: the model has no param named "+lists.Or(absent)+".")
-		changes = append(changes, draft.Estimates(text, fit, absent)...)
-	}
-	if len(changes) > 0 {
-		// Before the changes, say how often the components failed and for how long they were observed.
-		changes = append(draft.Exposures(fit), changes...)
-	}
-	return updated, changes, nil
-}
-
-// periodBound parses the value of the flag --from or --to, in the same form as the times of the incidents. It returns
-// the zero time if the value is "".
-func periodBound(incidents *history.History, flag, value string) (time.Time, error) {
-	if value == "" {
-		return time.Time{}, nil
-	}
-	t, err := incidents.Time(value)
-	if err == nil {
-		return t, nil
-	}
-	hint := "Write the date like 2026-03-14."
-	if incidents.Relative {
-		hint = "Write it like 3600 or 1h."
-	}
-	return t, exit.Usage(hint, "%s is invalid: %w.", flag, err)
+	return fitted.Update(modelFile, text, fit)
 }

@@ -3,6 +3,7 @@ package ingest
 import (
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/output/present"
 	"nines/dsl/draft"
 	"nines/model"
 	"nines/model/history"
@@ -24,7 +25,7 @@ func fitServer(p *cli.Program, address string, f *fitFlags) error {
 	}
 	p.ShowDiagnostics(m.Diagnostics, model.Note)
 	outages := m.History()
-	priors, err := priors(p, f.known, outages.Components, f.update)
+	priors, err := readPriors(p, f.known, outages.Components, f.update)
 	if err != nil {
 		return err
 	}
@@ -38,17 +39,14 @@ func fitServer(p *cli.Program, address string, f *fitFlags) error {
 	if err != nil {
 		return err
 	}
-	a := agreementWithMetrics(m)
+	a := present.AgreementWithMetrics(m.Source, m.Traffic, m.Services, m.IsEntry)
+	if f.update == "" { // the output has no dependencies
+		a.ExpectOwnDowntime(m.Services)
+	}
 	errorShares := map[string]float64{}
-	for i, s := range m.Services {
-		if s.Uptime == 0 {
-			continue
-		}
-		errorShares[s.Name] = s.Errors
-		if f.update == "" { // the output has no dependencies
-			down := s.Downtime() / (s.Uptime + s.Downtime())
-			a.Rows[i].Observed = new(down + (1-down)*s.Errors)
-			a.Rows[i].Decisive = true
+	for _, s := range m.Services {
+		if s.Uptime != 0 {
+			errorShares[s.Name] = s.Errors
 		}
 	}
 	text, changes, err := fittedModel(p, f.update, fit)

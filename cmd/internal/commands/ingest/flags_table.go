@@ -3,6 +3,7 @@ package ingest
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -54,4 +55,21 @@ func (f *tableFlags) addColumn(s string) error {
 // reading returns the flags as the options of the reader.
 func (f *tableFlags) reading() history.Reading {
 	return history.Reading{Dates: f.dates.Value, Decimal: f.decimal.Value, Columns: f.columns}
+}
+
+// periodBound parses the value of the flag --from or --to, in the same form as the times of the incidents. It returns
+// the zero time if the value is "".
+func periodBound(incidents *history.History, flag, value string) (time.Time, error) {
+	if value == "" {
+		return time.Time{}, nil
+	}
+	t, err := incidents.Time(value)
+	if err == nil {
+		return t, nil
+	}
+	hint := "Write the date like 2026-03-14."
+	if incidents.Relative {
+		hint = "Write it like 3600 or 1h."
+	}
+	return t, exit.Usage(hint, "%s is invalid: %w.", flag, err)
 }

@@ -2,8 +2,6 @@ package ingest
 
 import (
 	"bytes"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -15,11 +13,9 @@ import (
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/words/lists"
-	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/dsl/write"
 	"nines/model"
-	"nines/model/encoding/topology"
 )
 
 // importFlags holds the flags of `nines import`.
@@ -149,7 +145,7 @@ func importFaultTree(p *cli.Program, format *load.Format, files []string, output
 
 // importTopology drafts or updates a model from the services and calls in manifests, traces or the like.
 func importTopology(p *cli.Program, format *load.Format, args []string, f *importFlags) error {
-	files, err := filesToImport(p, format, args)
+	files, err := p.Find(p.Files.WithMainFiles(format, args), format.FolderExtensions...)
 	if err != nil {
 		return err
 	}
@@ -159,7 +155,7 @@ func importTopology(p *cli.Program, format *load.Format, args []string, f *impor
 	if err := checkOneStdin(files, f.update); err != nil {
 		return err
 	}
-	t, diagnostics, err := readAroundUnreadable(p, format, files, args)
+	t, diagnostics, err := p.Files.ReadTopology(format, files, args)
 	if err != nil {
 		return err
 	}
@@ -204,41 +200,6 @@ func readImported(p *cli.Program, file string) ([]byte, error) {
 	return text, nil
 }
 
-// writeDraft writes the text of a new model to the file output. If the model does not compile, it writes nothing,
-// shows the errors, and returns a usage error.
-func writeDraft(p *cli.Program, output string, text []byte) error {
-	const name = "imported model"
-	sys, diagnostics := dsl.Load(name, text, dsl.Options{})
-	if sys != nil {
-		return p.Write(output, text)
-	}
-	p.Files.Texts[name] = text // The diagnostics quote its lines.
-	p.ShowDiagnostics(diagnostics, model.Error)
-	return exit.Usage("Remove the cause of the errors from the files, or import fewer files at a time.",
-		"No model was written, because it would have the errors above.")
-}
-
-// filesToImport expands the folders and glob patterns among args into files of a format. If the format has a main
-// file, such as compose.yaml, a folder that contains it expands to only that file.
-func filesToImport(p *cli.Program, format *load.Format, args []string) ([]string, error) {
-	patterns := slices.Clone(args)
-	for i, arg := range args {
-		for _, name := range format.FolderFiles {
-			if _, err := os.Stat(filepath.Join(arg, name)); err == nil {
-				patterns[i] = filepath.Join(arg, name)
-				break
-			}
-		}
-	}
-	if format.Name == "compose" && len(patterns) == 1 { // without a main file, a folder's .env can list the files
-		env := filepath.Join(patterns[0], ".env")
-		if text, err := p.Files.Read(env); err == nil && bytes.Contains(text, []byte("COMPOSE_FILE")) {
-			patterns[0] = env
-		}
-	}
-	return p.Find(patterns, format.FolderExtensions...)
-}
-
 // nothingToImport returns the error for folders that have no files of a format.
 func nothingToImport(format *load.Format, folders []string) error {
 	wanted := "files"
@@ -249,40 +210,6 @@ func nothingToImport(format *load.Format, folders []string) error {
 	}
 	return exit.Usage("Name the files to import: `nines import "+format.Name+" FILE...`.",
 		"Found no %s in %s.", wanted, strings.Join(folders, ", "))
-}
-
-// readTopology reads and decodes files that describe a deployment. The topology is nil if their content has errors,
-// which the diagnostics describe. It returns an error if a file cannot be read, or if the files together exceed
-// load.MaxFileSize. That total does not apply to a format that is read as a stream. args are the files and folders
-// that the user has named.
-func readTopology(p *cli.Program, format *load.Format, files, args []string) (*topology.Topology, []model.Diagnostic, error) {
-	var inputs []topology.File
-	totalSize := 0
-	for _, file := range files {
-		if format.Streams { // The files may be too large to keep in memory.
-			input, closeFile, err := p.Files.Stream(file)
-			defer closeFile() // The decoder reads it below.
-			if err != nil {
-				return nil, nil, err
-			}
-			inputs = append(inputs, input)
-			continue
-		}
-		text, err := p.Files.Read(file)
-		if err != nil {
-			return nil, nil, err
-		}
-		totalSize += len(text)
-		if totalSize > load.MaxFileSize {
-			const mebibyte = 1 << 20
-			return nil, nil, exit.Usage("Import one application at a time.",
-				"The files are too large: their total size passes %d MiB at %s.", load.MaxFileSize/mebibyte, file)
-		}
-		isItsFolder := func(arg string) bool { return filepath.Clean(arg) == filepath.Dir(file) }
-		inputs = append(inputs, topology.File{Name: file, Data: text, Implied: slices.ContainsFunc(args, isItsFolder)})
-	}
-	t, diagnostics := format.Topology(p.Files, inputs)
-	return t, diagnostics, nil
 }
 
 // refuseImport shows the diagnostics that say why files cannot be imported. It returns an error without a message that

@@ -2,16 +2,11 @@ package ingest
 
 import (
 	"cmp"
-	"fmt"
 
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/input/compiled"
-	"nines/cmd/internal/input/prometheus"
-	"nines/cmd/internal/output/report/listings"
-	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/output/present"
 	"nines/dsl/draft"
-	"nines/model/encoding/topology"
 	"nines/model/history"
 )
 
@@ -28,7 +23,7 @@ func importPrometheus(p *cli.Program, address string, f *importFlags) error {
 			return err
 		}
 		p.Files.Texts[f.update] = text
-		existing = compileImported(p, f.update, text)
+		existing = p.Files.Compile(p.Ctx, f.update, text)
 	}
 	m, err := measure(p, address, &f.server, existing)
 	if err != nil {
@@ -51,9 +46,9 @@ func importPrometheus(p *cli.Program, address string, f *importFlags) error {
 	} else {
 		text, changes = draft.UpdateMonitored(text, m.Topology, fit)
 	}
-	a := agreementWithMetrics(m)
+	a := present.AgreementWithMetrics(m.Source, m.Traffic, m.Services, m.IsEntry)
 	a.Diagnostics = m.Diagnostics
-	a.Remarks = describeCalls(m.Topology)
+	a.Remarks = present.MeasuredCalls(m.Topology)
 	text = checkAgreement(p, a, cmp.Or(f.update, output), draft.WithOrigin(text, m.Source, fit, m.Assumed))
 	if err := p.Ctx.Err(); err != nil {
 		return err
@@ -63,54 +58,4 @@ func importPrometheus(p *cli.Program, address string, f *importFlags) error {
 	}
 	showAgreement(p, a, f.update, output)
 	return nil
-}
-
-// agreementWithMetrics returns what a model of some metrics must reproduce. Only the entry services are decisive,
-// because any other service gets no requests while its callers are down.
-func agreementWithMetrics(m *prometheus.Measurement) *agreement {
-	a := &agreement{
-		Measured: listings.Measured{Source: m.Source, Monitored: true, From: m.Traffic.From, To: m.Traffic.To()},
-		help:     "Run `nines explain MODEL` to see where its downtime comes from.",
-	}
-	hasGuesses := false
-	for _, s := range m.Services {
-		row := listings.MeasuredRow{Name: s.Name, Decisive: m.IsEntry(s.Name), Outages: len(s.Outages), Downtime: s.Downtime()}
-		if s.Minutes > 0 {
-			row.Observed = new(min(s.Unavailability, 1))
-		}
-		a.Rows = append(a.Rows, row)
-		hasGuesses = hasGuesses || s.Outages == nil
-	}
-	if hasGuesses {
-		a.help += " Services without outages keep their guessed failures, so a longer period with `--from DATE` may help."
-	}
-	return a
-}
-
-// describeCalls returns the remarks about the dependencies that an import has found.
-func describeCalls(t *topology.Topology) []string {
-	const listed = 8
-	var hard, partial, soft int
-	var unknown []string
-	for _, s := range t.Services {
-		for _, c := range s.Calls {
-			switch {
-			case c.Optional:
-				soft++
-			case !c.Measured:
-				unknown = append(unknown, s.Name+" → "+c.To)
-			case c.Hits == 1:
-				hard++
-			default:
-				partial++
-			}
-		}
-	}
-	lines := []string{fmt.Sprintf("Dependencies: %d hard, %d partial, %d soft and %d unknown.",
-		hard, partial, soft, len(unknown))}
-	if unknown != nil {
-		lines = append(lines, "An unknown call is imported as hard for the requests that may need it: "+
-			safe.Text(lists.Join(unknown, listed))+".")
-	}
-	return append(lines, "The period cannot show rare disasters, such as the loss of a zone. Add those yourself.")
 }

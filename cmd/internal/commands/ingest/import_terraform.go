@@ -3,11 +3,8 @@ package ingest
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -62,14 +59,12 @@ func importTerraform(p *cli.Program, args []string, f *importFlags) error {
 	var origins []string // where the values of the variables came from
 	info, err := os.Stat(source)
 	if err == nil && info.IsDir() {
-		top, inside := repositoryOf(source)
-		repository, err := os.OpenRoot(top)
+		module, repository, err := tfconfig.OpenFolder(source, files.MarkInput)
 		if err != nil {
 			return load.Unreadable(source, err)
 		}
 		defer repository.Close() // The evaluation is lazy, so files are read until the import ends.
-		tree := workTree{root: repository, files: files}
-		config, origins, err = readRootModule(files, moduleSource(tree, inside, source), source, &f.terraform)
+		config, origins, err = readRootModule(files, module, source, &f.terraform)
 		if err != nil {
 			return err
 		}
@@ -139,24 +134,13 @@ func readPlan(files *load.Files, file string, f *terraformFlags) (*tfconfig.Conf
 	return tfconfig.LoadPlan(file, text), nil
 }
 
-// moduleSource returns the Source for the module at the path inside in a repository. folder is the same module as the
-// user typed it. File names in messages start with folder.
-func moduleSource(repository workTree, inside, folder string) tfconfig.Source {
-	nameInMessages := func(file string) string {
-		// Rel cannot fail, because both paths are relative and inside has no "..".
-		relative, _ := filepath.Rel(filepath.FromSlash(inside), filepath.FromSlash(file))
-		return filepath.Join(folder, relative)
-	}
-	return tfconfig.Source{FS: repository, Root: inside, Name: nameInMessages}
-}
-
 // readRootModule reads the configuration in source, which the user named as folder. origins says where the values of
 // its variables came from, as in "prod.tfvars" or "--var stage". It returns an error if the folder has no Terraform
 // files or uses Terragrunt, or if a --var or --var-file is invalid.
 func readRootModule(
 	files *load.Files, source tfconfig.Source, folder string, f *terraformFlags,
 ) (config *tfconfig.Config, origins []string, err error) {
-	if !hasFile(source.FS, source.Root, tfconfig.IsConfigFile) || hasFile(source.FS, source.Root, isTerragrunt) {
+	if !tfconfig.CanLoad(source) {
 		return nil, nil, noRootModule(source, folder)
 	}
 	inputs, varFlags, err := f.readVariables(files)
@@ -192,94 +176,10 @@ func (f *terraformFlags) readVariables(files *load.Files) (inputs []tfconfig.Inp
 	return inputs, varFlags, nil
 }
 
-// repositoryOf takes the folder of a root module. It returns top, the folder whose files the module may read, and
-// inside, the path of the module within top. The first of these that exists becomes top:
-//
-//   - the nearest folder with .git
-//   - the working directory, if it contains the module
-//   - the module's own folder
-func repositoryOf(folder string) (top, inside string) {
-	absolute, err := filepath.Abs(folder)
-	if err == nil {
-		absolute, err = filepath.EvalSymlinks(absolute)
-	}
-	if err != nil {
-		return folder, "."
-	}
-	top, found := nearestGitFolder(absolute)
-	if !found {
-		// These errors need no check: top is then a relative path, which makes Rel fail below.
-		workingDir, _ := os.Getwd()
-		top, _ = filepath.EvalSymlinks(workingDir)
-	}
-	inside, err = filepath.Rel(top, absolute)
-	if err != nil || !filepath.IsLocal(inside) {
-		return absolute, "."
-	}
-	return top, filepath.ToSlash(inside)
-}
-
-// nearestGitFolder returns the innermost folder that contains .git, among dir and the folders above it. It does not
-// look in the root of the file system.
-func nearestGitFolder(dir string) (folder string, found bool) {
-	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil {
-			return dir, true
-		}
-	}
-	return "", false
-}
-
-// A workTree gives access to the files of a repository, except those of git itself, which can hold credentials.
-type workTree struct {
-	root  *os.Root
-	files *load.Files // learns which files are inputs
-}
-
-// check returns fs.ErrPermission if name is not a valid path within the repository (see fs.ValidPath), or if it leads
-// into a folder named .git once symbolic links are followed. Otherwise it returns nil.
-func (w workTree) check(name string) error {
-	// If the links cannot be followed, opening the file fails too.
-	target, _ := filepath.EvalSymlinks(filepath.Join(w.root.Name(), name))
-	inside, _ := filepath.Rel(w.root.Name(), target)
-	segments := strings.Split(strings.ToLower(filepath.ToSlash(inside)), "/")
-	if !fs.ValidPath(name) || slices.Contains(segments, ".git") {
-		return fs.ErrPermission
-	}
-	return nil
-}
-
-// Open opens a file or a folder of the repository. It returns fs.ErrPermission for a path that is invalid or leads
-// into a .git folder.
-func (w workTree) Open(name string) (fs.File, error) {
-	if err := w.check(name); err != nil {
-		return nil, err
-	}
-	w.files.MarkInput(filepath.Join(w.root.Name(), name))
-	return w.root.FS().Open(name)
-}
-
-// Stat describes a file without opening it, which would block for a pipe.
-func (w workTree) Stat(name string) (fs.FileInfo, error) {
-	if err := w.check(name); err != nil {
-		return nil, err
-	}
-	return w.root.Stat(name)
-}
-
-// hasFile reports whether a folder has a file with a wanted name.
-func hasFile(files fs.FS, folder string, wanted func(name string) bool) bool {
-	entries, _ := fs.ReadDir(files, folder)
-	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return !e.IsDir() && wanted(e.Name()) })
-}
-
-// isTerragrunt reports whether a file configures Terragrunt.
-func isTerragrunt(name string) bool { return name == "terragrunt.hcl" }
-
 // noRootModule returns the usage error for a folder that is not a root module. The error names the root modules below
 // that folder. If it finds Terragrunt, it asks for a plan instead.
 func noRootModule(source tfconfig.Source, folder string) error {
-	roots, terragrunt := findRootModules(source)
+	roots, terragrunt := tfconfig.FindRootModules(source)
 	if terragrunt {
 		return exit.Usage("Import a plan instead. Create it with "+planCommands("terragrunt")+".",
 			"%s uses Terragrunt, whose files nines cannot read.", folder)
@@ -295,37 +195,4 @@ func noRootModule(source tfconfig.Source, folder string) error {
 		roots = append(roots[:named], fmt.Sprintf("one of %d others", len(roots)-named))
 	}
 	return exit.Usage(help, "%s is not a root module. Choose %s.", folder, lists.Or(roots))
-}
-
-// findRootModules searches source.Root and its subfolders for root modules, which are the modules that no other module
-// calls. It returns their names for messages, and whether any of the folders uses Terragrunt.
-func findRootModules(source tfconfig.Source) (roots []string, terragrunt bool) {
-	const mostFolders = 2000 // the limit on the number of folders to search
-	var modules []string
-	called := map[string]bool{}
-	searched := 0
-	fs.WalkDir(source.FS, source.Root, func(dir string, entry fs.DirEntry, err error) error {
-		if err != nil || !entry.IsDir() {
-			return nil
-		}
-		searched++
-		hidden := dir != source.Root && strings.HasPrefix(entry.Name(), ".") // such as .terraform
-		if hidden || searched > mostFolders {
-			return fs.SkipDir
-		}
-		terragrunt = terragrunt || hasFile(source.FS, dir, isTerragrunt)
-		if hasFile(source.FS, dir, tfconfig.IsConfigFile) {
-			modules = append(modules, dir)
-			for _, other := range tfconfig.CalledFolders(tfconfig.Source{FS: source.FS, Root: dir, Name: path.Clean}) {
-				called[other] = true
-			}
-		}
-		return nil
-	})
-	for _, dir := range modules {
-		if !called[dir] {
-			roots = append(roots, source.Name(dir))
-		}
-	}
-	return roots, terragrunt
 }

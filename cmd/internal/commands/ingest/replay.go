@@ -244,13 +244,13 @@ func (f *ReplayFlags) reviewTables(r *replay.Result) (remarks []string, doubts [
 	}
 	to := r.From.Add(cli.SecondsToDuration(r.Length))
 	review := func(log *history.History) {
-		doubts = slices.Concat(doubts, log.Doubts(r.From, to), noteGaps(log, r.From, to))
+		doubts = slices.Concat(doubts, log.Doubts(r.From, to), present.LogGaps(log, r.From, to))
 	}
 	review(o.Faults)
-	remarks = describeColumns(o.Faults)
+	remarks = present.LogColumns(o.Faults)
 	if o.Outages != nil {
 		review(o.Outages)
-		for _, remark := range describeColumns(o.Outages) {
+		for _, remark := range present.LogColumns(o.Outages) {
 			remarks = append(remarks, safe.Text(f.observed)+": "+remark)
 		}
 	}

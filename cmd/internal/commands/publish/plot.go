@@ -3,20 +3,17 @@ package publish
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
+	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/report/explained"
-	"nines/cmd/internal/words/lists"
 )
 
 // plotFlags holds the flags of `nines plot`.
@@ -88,10 +85,12 @@ func plot(p *cli.Program, files []string, f *plotFlags) error {
 	if err := cmp.Or(f.InferFormat(), f.sampleFlags.check()); err != nil {
 		return err
 	}
-	models, labels, err := loadVariants(p, files, &f.VariantFlags)
+	variants, err := loadVariants(p, files, &f.VariantFlags)
 	if err != nil {
 		return err
 	}
+	models := slices.Concat(variants...)
+	labels := present.VariantLabels(variants, files)
 	opts := present.PlotOptions{
 		Options:    p.AnalysisOptions(&f.ModelFlags),
 		Kind:       f.kind.Value,
@@ -113,87 +112,22 @@ func plot(p *cli.Program, files []string, f *plotFlags) error {
 	return p.Draw(picture, &f.PictureFlags)
 }
 
-// loadVariants loads every model in every scenario that the flags ask for. The label of each variant names its
-// scenario, its model, or both, whichever is needed to distinguish it from the others.
-func loadVariants(p *cli.Program, files []string, f *cli.VariantFlags) (models []*compiled.Model, labels []string, err error) {
+// loadVariants returns, for each model in files, its variants in the scenarios that the flags ask for.
+func loadVariants(p *cli.Program, files []string, f *cli.VariantFlags) ([][]*compiled.Model, error) {
 	groups := load.GroupByModel(files) // A model is one file, or the several files of a fault tree.
-	titles := make([]string, len(groups))
-	var groupOf []int // by variant
+	variants := make([][]*compiled.Model, len(groups))
 	for i, paths := range groups {
 		scenarios, err := p.ExpandScenarios(paths[0], f.Scenarios)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		for _, scenario := range scenarios {
 			a, err := p.Load(paths, f.InScenario(scenario))
 			if err != nil {
-				return nil, nil, err
+				return nil, err
 			}
-			titles[i] = a.System.Title
-			models = append(models, a.Model)
-			groupOf = append(groupOf, i)
+			variants[i] = append(variants[i], a.Model)
 		}
 	}
-	for i, m := range models {
-		scenario := m.Variant.Scenario
-		label := cmp.Or(scenario, "as written")
-		if len(groups) > 1 {
-			label = shortName(groups[groupOf[i]][0], files)
-			if canLabel(titles) {
-				label = m.System.Title
-			}
-			if scenario != cli.NoScenario {
-				label += ", " + scenario
-			}
-		}
-		labels = append(labels, label)
-	}
-	return models, labels, nil
-}
-
-// canLabel reports whether the titles of some models tell them apart, and are short enough for the rows of a chart.
-func canLabel(titles []string) bool {
-	const maxLength = 40
-	suits := func(title string) bool { return title != "" && utf8.RuneCountInString(title) <= maxLength }
-	return len(lists.Unique(lists.Filter(titles, suits))) == len(titles)
-}
-
-// shortName returns the name of file without its folder and extension. It returns the whole path if another of the
-// files has the same name.
-func shortName(file string, files []string) string {
-	namesakes := 0
-	for _, other := range files {
-		if filepath.Base(other) == filepath.Base(file) {
-			namesakes++
-		}
-	}
-	if namesakes > 1 {
-		return file
-	}
-	return strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
-}
-
-// sampleFlags control the simulations behind the charts of plot and report.
-type sampleFlags struct {
-	runs   int // the minimum number of simulated runs
-	seed   uint64
-	window flagtype.Duration // the length of the periods in which downtime is counted
-}
-
-// bind adds --runs, --seed and --window to a command.
-func (f *sampleFlags) bind(c *cobra.Command) {
-	const day = 24 * 60 * 60 // in seconds
-	f.window = flagtype.Duration{Seconds: 30 * day, Text: "30d"}
-	c.Flags().IntVar(&f.runs, "runs", present.DefaultRuns, "simulate at least `N` runs")
-	c.Flags().Uint64Var(&f.seed, "seed", 1, "use `N` as the random seed")
-	c.Flags().Var(&f.window, "window", "count downtime in windows of length `T`")
-}
-
-// check returns an error if the flags ask for no runs.
-func (f *sampleFlags) check() error {
-	if f.runs < 1 {
-		return exit.Usage(fmt.Sprintf("Leave the flag out to use %d runs.", present.DefaultRuns),
-			"`--runs` must be at least 1.")
-	}
-	return nil
+	return variants, nil
 }

@@ -2,9 +2,11 @@ package load
 
 import (
 	"context"
+	"maps"
 
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
+	"nines/dsl"
 )
 
 // maxModelSize is the size in bytes of the largest nines model. Parsing can take 60 times as much memory.
@@ -70,4 +72,17 @@ func (f *Files) RequireEditable(file string) error {
 		return nil
 	}
 	return compiled.NotEditable(file)
+}
+
+// Compile compiles text as if it were the content of file. After an error, the System of the result is nil.
+func (f *Files) Compile(ctx context.Context, file string, text []byte) *compiled.Model {
+	texts := maps.Clone(f.Texts)
+	texts[file] = text
+	source := compiled.Model{
+		Paths:  []string{file},
+		Texts:  texts,
+		Source: dsl.Parse(file, text),
+		Open:   f.OpenUsed,
+	}
+	return source.Compile(ctx, compiled.Variant{})
 }

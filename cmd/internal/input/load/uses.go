@@ -166,3 +166,23 @@ func linkOutOfFolder(file string) (target string, escapes bool) {
 	_, isInside := pathWithin(folder, target)
 	return target, !isInside
 }
+
+// UsedBy returns the absolute paths of the files that some models use directly.
+func (f *Files) UsedBy(models []string) (map[string]bool, error) {
+	used := map[string]bool{}
+	for _, file := range models {
+		text, err := f.Read(file)
+		if err != nil {
+			return nil, err
+		}
+		if f.FormatOf(file) != Native {
+			continue
+		}
+		for _, name := range dsl.Parse(file, text).Uses() {
+			if path, err := filepath.Abs(filepath.Join(filepath.Dir(file), name)); err == nil {
+				used[path] = true
+			}
+		}
+	}
+	return used, nil
+}

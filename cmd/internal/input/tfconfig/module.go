@@ -430,16 +430,3 @@ func (r *Resource) IgnoredInputs() []string {
 		return value == nil || value == false || isKnown && length == 0.0
 	})
 }
-
-// CalledFolders returns the folders of the local modules that the module in a folder calls. It ignores errors.
-func CalledFolders(source Source) []string {
-	c := newConfig()
-	c.source = source
-	var list []string
-	for _, b := range c.readFolder(source.Root, noRange).blocks {
-		if from := literalText(b.attributes["source"]); b.kind == "module" && strings.HasPrefix(from, ".") {
-			list = append(list, path.Join(source.Root, from))
-		}
-	}
-	return list
-}

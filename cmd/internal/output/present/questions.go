@@ -1,66 +1,28 @@
-package ingest
+package present
 
 import (
-	"bytes"
 	"cmp"
+	"context"
 	"math"
 	"slices"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/output/report/listings"
-	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/summary"
-	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/model"
 )
 
-// writeImported writes a new or updated model with the user's choice of the headline, and prints its open questions.
-// changes are those of an update.
-func writeImported(p *cli.Program, f *importFlags, text []byte, changes []string) error {
-	if f.entry != "" {
-		chosen, services := draft.WithEntry(text, f.entry)
-		if chosen == nil {
-			const listed = 20
-			return exit.Usage("Choose one of its services: "+lists.Join(services, listed)+".",
-				"--entry names %q, which is not a service of the model.", f.entry)
-		}
-		if !bytes.Equal(chosen, text) {
-			changes = append(changes, f.entry+" now gets the headline.")
-		}
-		text = chosen
-	}
-	var err error
-	if f.update == "" {
-		err = writeDraft(p, f.output.File, text)
-	} else {
-		err = writeUpdated(p, f.update, f.output.File, text, changes)
-	}
-	if err == nil {
-		showQuestions(p, f.update, text)
-	}
-	return err
-}
-
-// showQuestions prints the open questions of an imported model that matter most. text is the content of file.
+// Questions returns the open questions of an imported model that matter most, and counts the others. sys is the result
+// of compile for text, and headline names its main services.
 //
 // The first questions are which service gets the headline, where it keeps its data, and about any replicated store that
 // only a similar name links to a service. The others are rated by how far the opposite answer would change the
 // headline's downtime. A dependency that may be missing gets a placeholder with a typical availability for that. An
 // existing placeholder or an assumption is rated by all the downtime that it concerns. Questions that are too slow to
 // rate come last.
-func showQuestions(p *cli.Program, file string, text []byte) {
-	compile := func(text []byte) *model.System {
-		sys, _ := dsl.Load(file, text, p.DSLOptions())
-		return sys
-	}
-	sys := compile(text)
-	if sys == nil {
-		return
-	}
-	headline := summary.Choose(sys, nil)
+func Questions(
+	ctx context.Context, text []byte, sys *model.System, headline []string, compile func(text []byte) *model.System,
+) (shown []listings.Question, omitted int) {
 	const mostUncalled = 7 // to rate, because they are much alike and each takes a trial
 	uncalled := 0
 	var first, others, last []*draft.Question
@@ -86,9 +48,8 @@ func showQuestions(p *cli.Program, file string, text []byte) {
 		})
 	}
 	if len(others) > 1 {
-		sortByShift(others, analyze.Shifts(p.Ctx, sys, headline, trials))
+		sortByShift(others, analyze.Shifts(ctx, sys, headline, trials))
 	}
-	var shown []listings.Question
 	all := slices.Concat(first, others, last)
 	for _, q := range chooseQuestions(all) {
 		question := listings.Question{Text: q.Text, Lines: q.Lines}
@@ -100,8 +61,7 @@ func showQuestions(p *cli.Program, file string, text []byte) {
 		}
 		shown = append(shown, question)
 	}
-	p.EndProgressLine()
-	listings.Questions(p.Stderr, shown, len(all)-len(shown), p.Style(p.Stderr))
+	return shown, len(all) - len(shown)
 }
 
 // sortByShift sorts questions by how far their answers move the unavailability, the farthest first.

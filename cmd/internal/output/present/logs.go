@@ -1,4 +1,4 @@
-package ingest
+package present
 
 import (
 	"fmt"
@@ -13,16 +13,16 @@ import (
 
 // This file has what `nines fit` and `nines replay` both say about a table.
 
-// describeColumns returns the remark that says which columns of a table were used, or nil if no row has a time.
-func describeColumns(log *history.History) []string {
+// LogColumns returns the remark that says which columns of a table were used, or nil if no row has a time.
+func LogColumns(log *history.History) []string {
 	if columns := log.Columns(); columns != "" {
 		return []string{safe.Text(columns)}
 	}
 	return nil
 }
 
-// noteGaps returns a note about the checks that a monitor's log lacks in a period, or nil if it lacks none.
-func noteGaps(log *history.History, from, to time.Time) []model.Diagnostic {
+// LogGaps returns a note about the checks that a monitor's log lacks in a period, or nil if it lacks none.
+func LogGaps(log *history.History, from, to time.Time) []model.Diagnostic {
 	const listed = 5
 	var amounts []string
 	var longest history.Gap
