@@ -1,6 +1,9 @@
 package cli
 
 import (
+	"math"
+	"time"
+
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze"
@@ -60,4 +63,9 @@ func (f *DecideFlags) ApplyTo(a *analyze.Analyzer) analyze.DecideOptions {
 		Confidence:  f.confidence.Fraction(),
 		Time:        SecondsToDuration(f.time.Seconds),
 	}
+}
+
+// SecondsToDuration converts s seconds to a time.Duration. It caps the result at about 146 years, to avoid overflow.
+func SecondsToDuration(s float64) time.Duration {
+	return time.Duration(min(s*float64(time.Second), math.MaxInt64/2))
 }

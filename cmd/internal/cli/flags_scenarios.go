@@ -30,7 +30,7 @@ const EveryScenario = "all"
 const NoScenario = ""
 
 // ExpandScenarios expands names, the values of --scenario, for the model in file. Without names, the result is only
-// noScenario. everyScenario becomes noScenario followed by each declared scenario. Other names pass through unchecked.
+// NoScenario. EveryScenario becomes NoScenario followed by each declared scenario. Other names pass through unchecked.
 // It returns an error if the file cannot be read.
 func (p *Program) ExpandScenarios(file string, names []string) ([]string, error) {
 	text, err := p.Files.Read(file)

@@ -10,6 +10,7 @@ import (
 	"nines/cmd/internal/cli/disk"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/cli/flagtype"
+	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/render"
 	"nines/cmd/internal/output/report"
@@ -19,18 +20,24 @@ import (
 	"nines/model"
 )
 
-// A StandardOutput is a writer that remembers its first error. That lets the command fail even if the write was made
+// Stdio is the file name that means standard input or standard output.
+const Stdio = load.Stdin
+
+// isStdout reports whether a write to file goes to standard output.
+func isStdout(file string) bool { return file == Stdio || disk.IsStdout(file) }
+
+// A standardOutput is a writer that remembers its first error. That lets the command fail even if the write was made
 // by cobra, which ignores such errors.
-type StandardOutput struct {
+type standardOutput struct {
 	io.Writer
-	Failed error
+	failed error
 }
 
 // Write writes text, and records the first error in o.failed.
-func (o *StandardOutput) Write(text []byte) (int, error) {
+func (o *standardOutput) Write(text []byte) (int, error) {
 	n, err := o.Writer.Write(text)
-	if err != nil && o.Failed == nil {
-		o.Failed = exit.Usage(exit.NoHint, "Cannot write standard output: %v.", failure.WithoutPath(err))
+	if err != nil && o.failed == nil {
+		o.failed = exit.Usage(exit.NoHint, "Cannot write standard output: %v.", failure.WithoutPath(err))
 	}
 	return n, err
 }
@@ -50,7 +57,7 @@ func (f *OutputFlags) Bind(c *cobra.Command, formats ...string) {
 
 // BindFile binds --output.
 func (f *OutputFlags) BindFile(c *cobra.Command) {
-	f.File = disk.Stdio
+	f.File = Stdio
 	c.Flags().VarP(&outputFile{file: &f.File}, "output", "o", "write the result to `FILE`")
 }
 
@@ -68,7 +75,7 @@ func (p *Program) Publish(r report.Output, f *OutputFlags) error {
 func (p *Program) PublishAll(list []Output, r report.Output) error {
 	for _, o := range list {
 		style := layout.NewStyle(layout.DefaultWidth, false /* color */)
-		if o.File == disk.Stdio {
+		if o.File == Stdio {
 			style = p.Style(p.Stdout)
 		}
 		if err := p.Write(o.File, []byte(render.Render(r, o.Format, style))); err != nil {
@@ -78,7 +85,7 @@ func (p *Program) PublishAll(list []Output, r report.Output) error {
 	return nil
 }
 
-// OutputsFlags are like outputFlags, for commands that can write several formats at once.
+// OutputsFlags are like OutputFlags, for commands that can write several formats at once.
 type OutputsFlags struct {
 	format flagtype.Choice
 	files  []string // the values of --output, each FILE or FORMAT:FILE
@@ -121,9 +128,9 @@ func (f *OutputsFlags) Outputs() ([]Output, error) {
 		}
 		outputs = append(outputs, o)
 	}
-	usesStdout := slices.ContainsFunc(outputs, func(o Output) bool { return disk.IsStdout(o.File) })
+	usesStdout := slices.ContainsFunc(outputs, func(o Output) bool { return isStdout(o.File) })
 	if !usesStdout && plainFile == "" {
-		outputs = slices.Insert(outputs, 0, Output{Format: f.format.Value, File: disk.Stdio})
+		outputs = slices.Insert(outputs, 0, Output{Format: f.format.Value, File: Stdio})
 	}
 	return outputs, nil
 }

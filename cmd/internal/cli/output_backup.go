@@ -24,8 +24,8 @@ const backupExtension = "bak"
 // replaceWithBackup replaces the regular file of d, which need not exist.
 func (p *Program) replaceWithBackup(d Destination, text []byte) error {
 	file, _ := disk.FollowLinks(d.File)
-	d.isSource = d.isSource || filepath.Ext(file) == "."+backupExtension
-	if !disk.HasContent(file) || !d.isSource && !parsesAsModel(file) {
+	d.IsSource = d.IsSource || filepath.Ext(file) == "."+backupExtension
+	if !disk.HasContent(file) || !d.IsSource && !parsesAsModel(file) {
 		return disk.ReplaceFile(file, text)
 	}
 	old, err := os.ReadFile(file)
@@ -46,7 +46,7 @@ func (p *Program) replaceWithBackup(d Destination, text []byte) error {
 	if err := disk.ReplaceFile(file, text); err != nil {
 		return err
 	}
-	if d.isSource {
+	if d.IsSource {
 		recordGenerator(file, text, d.command)
 	}
 	return nil

@@ -13,7 +13,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/cli/disk"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/input/compiled"
@@ -26,9 +25,9 @@ type PictureFlags struct {
 	OutputFlags
 	theme       flagtype.Choice
 	Title       string // replaces the title of the picture, unless it is ""
-	size        PictureSize
+	size        pictureSize
 	fileFlag    string // the name of the flag for the file
-	defaultStem string // such as "shop-depends", or "" if -o was given; see setDefaultName
+	defaultStem string // such as "shop-depends", or "" if -o was given; see SetDefaultName
 }
 
 // Bind adds the flags of a command whose output is a picture or one of textFormats.
@@ -72,6 +71,11 @@ func (f *PictureFlags) BindPlot(c *cobra.Command, flag, subject string) {
 	f.bindAppearance(c)
 }
 
+// Destination declares the file of the picture for Program.PlanWrites.
+func (f *PictureFlags) Destination() Destination {
+	return Destination{Flag: f.fileFlag, isPicture: true}
+}
+
 // InferFormat sets the format from the extension of the output file, unless --format was given. Standard output gets
 // the default format. An unknown extension is an error, and so is a title without a picture.
 func (f *PictureFlags) InferFormat() error {
@@ -83,7 +87,7 @@ func (f *PictureFlags) InferFormat() error {
 	}
 	extension := strings.TrimPrefix(strings.ToLower(filepath.Ext(f.File)), ".")
 	switch {
-	case f.File == disk.Stdio:
+	case f.File == Stdio:
 		f.Format.Value = f.Format.Options[0]
 	case slices.Contains(f.Format.Options, extension):
 		f.Format.Value = extension
@@ -102,7 +106,7 @@ func (f *PictureFlags) SetDefaultName(c *cobra.Command, modelFile, content strin
 		return
 	}
 	name := "model"
-	if modelFile != disk.Stdio {
+	if modelFile != Stdio {
 		name = strings.TrimSuffix(filepath.Base(modelFile), filepath.Ext(modelFile))
 	}
 	f.defaultStem = name + "-" + content
@@ -170,12 +174,12 @@ func (p *Program) Draw(picture chart.Picture, f *PictureFlags) error {
 	return p.writePicture(b.Bytes(), f, terminal)
 }
 
-// writePicture writes a rendered picture to f.file. terminal says whether standard output is a terminal.
+// writePicture writes a rendered picture to f.File. terminal says whether standard output is a terminal.
 //
 // A picture goes to a terminal only if the user asks for that with `-o -`, and a binary format is then an error.
 // Without -o, the picture goes to a new file instead.
 func (p *Program) writePicture(picture []byte, f *PictureFlags, terminal bool) error {
-	toTerminal := terminal && f.File == disk.Stdio
+	toTerminal := terminal && f.File == Stdio
 	if !toTerminal {
 		return p.Write(f.File, picture)
 	}
@@ -200,8 +204,8 @@ func (p *Program) writeNewPicture(picture []byte, f *PictureFlags) error {
 	return nil
 }
 
-// PictureSize is the value of --size. It is zero if the flag was not given.
-type PictureSize struct{ width, height float64 }
+// pictureSize is the value of --size. It is zero if the flag was not given.
+type pictureSize struct{ width, height float64 }
 
 // Limits of the width and the height of a picture.
 const (
@@ -210,7 +214,7 @@ const (
 )
 
 // Set parses WIDTHxHEIGHT. Both must be between smallestSide and largestSide.
-func (a *PictureSize) Set(s string) error {
+func (a *pictureSize) Set(s string) error {
 	width, height, _ := strings.Cut(s, "x")
 	w, widthErr := strconv.Atoi(width)
 	h, heightErr := strconv.Atoi(height)
@@ -219,6 +223,6 @@ func (a *PictureSize) Set(s string) error {
 		return exit.Usage("Write it as in `--size 1280x720`.",
 			"A size is a width and a height, each from %d to %d.", smallestSide, largestSide)
 	}
-	*a = PictureSize{width: float64(w), height: float64(h)}
+	*a = pictureSize{width: float64(w), height: float64(h)}
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 // Style returns the width and the colors for text that is written to w.
 func (p *Program) Style(w io.Writer) layout.Style {
 	columns, terminal := terminalSize(w)
-	style := layout.NewStyle(columns, !p.NoColor && useColor(terminal, os.Getenv))
+	style := layout.NewStyle(columns, !p.noColor && useColor(terminal, os.Getenv))
 	style.Terminal = terminal
 	return style
 }
@@ -36,8 +36,8 @@ type terminalWriter interface{ TerminalColumns() int }
 
 // terminalSize reports whether w is a terminal, and its number of columns. Other writers get the default width.
 func terminalSize(w io.Writer) (columns int, terminal bool) {
-	if out, ok := w.(*StandardOutput); ok { // Look through the wrapper that records write errors.
-		w = out.Writer
+	if out, ok := w.(*standardOutput); ok { // Look through the wrapper that records write errors.
+		return terminalSize(out.Writer)
 	}
 	if screen, ok := w.(terminalWriter); ok {
 		return screen.TerminalColumns(), true

@@ -3,6 +3,8 @@ package cli
 import (
 	"context"
 	"errors"
+	"fmt"
+	"regexp"
 	"strings"
 
 	"nines/cmd/internal/analyze"
@@ -11,11 +13,12 @@ import (
 	"nines/cmd/internal/output/excerpt"
 	"nines/cmd/internal/words/failure"
 	"nines/model"
+	"nines/model/encoding/openpsa"
 )
 
-// AsExitError gives any error an exit code, a message and a hint. An exitError is returned as it is. Invalid input gets
-// exitInvalid, a recovered panic exitBug, and a canceled context exitInterrupted. Anything else, such as a timeout or a
-// limit of the solver, gets exitUndecided.
+// AsExitError gives any error an exit code, a message and a hint. An exit.Error is returned as it is. Invalid input
+// gets exit.CodeInvalid, a recovered panic exit.CodeBug, and a canceled context exit.CodeInterrupted. Anything else,
+// such as a timeout or a limit of the solver, gets exit.CodeUndecided.
 func (p *Program) AsExitError(err error) *exit.Error {
 	var failed *exit.Error
 	var explained *failure.Error
@@ -38,7 +41,7 @@ func (p *Program) AsExitError(err error) *exit.Error {
 			Hint: "Please report it, and include the model, the command line and the output of `nines version`.",
 		}
 	case errors.Is(err, context.Canceled):
-		return &exit.Error{Code: exit.CodeInterrupted, Err: exit.ErrInterrupted}
+		return &exit.Error{Code: exit.CodeInterrupted, Err: exit.Sentence("Interrupted.")}
 	case errors.Is(err, context.DeadlineExceeded):
 		return exit.Undecided("Raise --timeout, or select a single service with `--system NAME`.",
 			"Timed out after %s.", p.Timeout.Text)
@@ -65,7 +68,7 @@ func (p *Program) PrintError(err error) int {
 }
 
 // RejectFiles writes the errors among diagnostics, which are about the given files, to standard error. It returns an
-// error without a message that ends the command with exitInvalid.
+// error without a message that ends the command with exit.CodeInvalid.
 func (p *Program) RejectFiles(files []string, diagnostics ...model.Diagnostic) error {
 	// A file may be a symbolic link to a secret. Redact hides diagnostics that could quote it.
 	p.ShowDiagnostics(load.Redact(files, diagnostics), model.Error)
@@ -91,4 +94,49 @@ func (p *Program) ShowDiagnostics(diagnostics []model.Diagnostic, least model.Se
 	p.EndProgressLine()
 	textOf := func(file string) []byte { return p.Files.Texts[file] } // for quoting the lines of a diagnostic
 	excerpt.Diagnostics(p.Stderr, shown, textOf, p.Style(p.Stderr))
+}
+
+// RefuseConversion shows err, the reason why a model cannot be written in another format. It returns an error without
+// a message that ends the command with exit.CodeInvalid.
+func (p *Program) RefuseConversion(err error) error {
+	// The encoder may have combined several errors with errors.Join. Each gets its own diagnostic.
+	all := []error{err}
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		all = joined.Unwrap()
+	}
+	var diagnostics []model.Diagnostic
+	for _, e := range all {
+		d := model.Diagnostic{Summary: fmt.Sprintf("The model cannot be converted: %v.", e)}
+		var unsupported *openpsa.UnsupportedError
+		if errors.As(e, &unsupported) {
+			d.Pos = unsupported.Pos
+			d.Summary = fmt.Sprintf("The model cannot be exported: %s.", unsupported.Reason)
+			d.Help = "Export a copy of the model that does not use this feature."
+		}
+		diagnostics = append(diagnostics, d)
+	}
+	p.ShowDiagnostics(diagnostics, model.Error)
+	return &exit.Error{Code: exit.CodeInvalid}
+}
+
+// credentials matches the user name and the password of a URL.
+var credentials = regexp.MustCompile(`://[^\s/]+@`)
+
+// withoutCredentials hides the credentials in an error that quotes a misplaced URL.
+func (p *Program) withoutCredentials(err error) error {
+	e := p.AsExitError(err)
+	if !credentials.MatchString(e.Error()) {
+		return err
+	}
+	return &exit.Error{
+		Code: e.Code,
+		Err:  exit.Sentence("%s", credentials.ReplaceAllString(e.Error(), "://")),
+		Hint: credentials.ReplaceAllString(e.Hint, "://"),
+	}
+}
+
+// warn shows a warning about the command line.
+func (p *Program) warn(help, format string, args ...any) {
+	warning := model.Diagnostic{Severity: model.Warning, Summary: fmt.Sprintf(format, args...), Help: help}
+	p.ShowDiagnostics([]model.Diagnostic{warning}, model.Warning)
 }

@@ -7,6 +7,7 @@ import (
 	"os/signal"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync"
 	"syscall"
 	"time"
 
@@ -24,10 +25,18 @@ const signalDebounce = 100 * time.Millisecond
 // defaultSoftMemory is the soft memory limit without --max-memory. Above it the garbage collector works harder.
 const defaultSoftMemory = 900 << 20
 
-// StartLimits creates the context of the command, which ends on --timeout or a signal, and enforces --max-memory. A
+// ballastSize is the size of an allocation that is never touched and so takes no physical memory. It raises the heap
+// size at which the garbage collector first runs. Small models then never collect garbage, which saves a fifth of the
+// time.
+const ballastSize = 64 << 20
+
+// ballast returns the allocation of ballastSize bytes. Only the first call makes it.
+var ballast = sync.OnceValue(func() []byte { return make([]byte, ballastSize) })
+
+// startLimits creates the context of the command, which ends on --timeout or a signal, and enforces --max-memory. A
 // second signal ends the program at once. A command that is still running gracePeriod after its context has ended is
 // abandoned, which means that runGuarded stops waiting for it.
-func (p *Program) StartLimits() {
+func (p *Program) startLimits() {
 	// lifetime ends only when the command is over. ctx also ends on a signal or a timeout.
 	lifetime, end := context.WithCancel(p.Ctx)
 	ctx, stop := signal.NotifyContext(lifetime, os.Interrupt, syscall.SIGTERM)
@@ -40,12 +49,12 @@ func (p *Program) StartLimits() {
 	}
 	abandon := func() { p.abandon(p.AsExitError(ctx.Err())) }
 	afterEnd(ctx, gracePeriod, abandon)
-	setSoftMemoryLimit(p.MaxMemory.Bytes)
-	if p.MaxMemory.Bytes > 0 {
+	setSoftMemoryLimit(p.maxMemory.Bytes)
+	if p.maxMemory.Bytes > 0 {
 		go p.enforceMaxMemory(lifetime)
 	}
 	p.Ctx = ctx
-	p.ReleaseContext = end
+	p.releaseContext = end
 }
 
 // afterEnd returns at once. In the background, it waits for ctx to end, waits for delay, and then calls f.
@@ -57,7 +66,7 @@ func afterEnd(ctx context.Context, delay time.Duration, f func()) {
 // lower limit from GOMEMLIMIT stays in effect.
 func setSoftMemoryLimit(maxBytes int64) {
 	// The garbage collector counts the ballast, which takes no physical memory, so raise the limit by its size.
-	limit := cmp.Or(maxBytes/10*9, defaultSoftMemory) + BallastSize
+	limit := cmp.Or(maxBytes/10*9, defaultSoftMemory) + ballastSize
 	current := debug.SetMemoryLimit(-1) // a negative argument only reads the limit
 	debug.SetMemoryLimit(min(current, limit))
 }
@@ -71,17 +80,17 @@ func (p *Program) enforceMaxMemory(ctx context.Context) {
 		mapped, released := samples[0].Value.Uint64(), samples[1].Value.Uint64()
 		used := mapped - released // Released memory has been returned to the operating system.
 		// The ballast counts as used, but takes no physical memory.
-		if used > uint64(p.MaxMemory.Bytes+BallastSize) {
+		if used > uint64(p.maxMemory.Bytes+ballastSize) {
 			p.abandon(exit.Undecided("Raise --max-memory, or select a single service with `--system NAME`.",
-				"Stopped because the calculation needs more than %s of memory.", p.MaxMemory.Text))
+				"Stopped because the calculation needs more than %s of memory.", p.maxMemory.Text))
 		}
 		time.Sleep(interval)
 	}
 }
 
-// RunGuarded runs a command, turns a panic into an error, and returns early if the command is abandoned. A file that is
+// runGuarded runs a command, turns a panic into an error, and returns early if the command is abandoned. A file that is
 // being written is finished first, except after a signal.
-func (p *Program) RunGuarded(work func() error) error {
+func (p *Program) runGuarded(work func() error) error {
 	done := make(chan error, 1)
 	go func() {
 		var err error

@@ -9,14 +9,14 @@ import (
 
 // StopFacts are what decides how a command ends after a signal or a timeout.
 type StopFacts struct {
-	WroteLate bool // a result was written after the stop, so any part of it may be missing
+	wroteLate bool // a result was written after the stop, so any part of it may be missing
 	KeptFile  bool // such a result did not replace its file
 
 	// Commands set these.
 	IsExpected  bool // the command runs until it is stopped
-	HasEstimate bool // eval has a result of a method that may use up the time
-	IsDecided   bool // check or a gate has all its verdicts, so a timeout can have cut only optional work
-	ExitZero    bool // --exit-zero
+	HasEstimate bool // the result comes from a method that may use up the time
+	IsDecided   bool // the command has all its verdicts, so a timeout can have cut only optional work
+	ExitZero    bool // the user has asked for success even without a result
 }
 
 // MustStop reports whether a timeout or a signal has asked the command to stop.
@@ -27,16 +27,16 @@ func (p *Program) interrupted() bool { return errors.Is(p.Ctx.Err(), context.Can
 
 // isIncomplete reports whether the result that is being written may lack something essential.
 func (p *Program) isIncomplete() bool {
-	return p.Stop.WroteLate && (!p.Stop.IsDecided || p.interrupted())
+	return p.Stop.wroteLate && (!p.Stop.IsDecided || p.interrupted())
 }
 
-// Ending returns the error that sets the exit code, given the command's own error. Optional work ends silently when a
+// ending returns the error that sets the exit code, given the command's own error. Optional work ends silently when a
 // command must stop, so the command itself cannot tell whether its result is complete.
-func (p *Program) Ending(err error) error {
+func (p *Program) ending(err error) error {
 	if !p.MustStop() || p.Stop.IsExpected {
 		return err
 	}
-	code := exit.OK
+	code := exit.CodeOK
 	if err != nil {
 		code = p.AsExitError(err).Code
 	}
@@ -45,7 +45,7 @@ func (p *Program) Ending(err error) error {
 		return err
 	case p.interrupted():
 		return p.Ctx.Err()
-	case code != exit.OK || !p.Stop.WroteLate || p.Stop.ExitZero:
+	case code != exit.CodeOK || !p.Stop.wroteLate || p.Stop.ExitZero:
 		return err
 	case p.Stop.IsDecided, p.Stop.HasEstimate && !p.Stop.KeptFile:
 		p.warn("Allow more time with `--timeout`.",

@@ -3,7 +3,6 @@ package integration_test
 import (
 	"io"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -11,13 +10,9 @@ import (
 	"nines/cmd"
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/commands"
-	"nines/cmd/internal/commands/help"
-	"nines/dsl"
-	"nines/dsl/syntax"
-	"nines/model/dist"
 )
 
-// TestHelp checks that every command is listed in the top-level help and in the man page, and that all help fits in 80
+// TestHelp checks that every command is listed in the top-level help and in the man page, and that its help fits in 80
 // columns.
 func TestHelp(t *testing.T) {
 	overview := helpOutput(t, "--help")
@@ -36,9 +31,6 @@ func TestHelp(t *testing.T) {
 		pages[c.Name()] = helpOutput(t, c.Name(), "--help")
 	}
 	pages["help language"] = helpOutput(t, "help", "language")
-	for _, word := range languageWords() {
-		pages["help "+word] = help.KeywordHelp([]string{word})
-	}
 	for name, page := range pages {
 		for line := range strings.SplitSeq(page, "\n") {
 			if utf8.RuneCountInString(line) > 80 {
@@ -46,35 +38,6 @@ func TestHelp(t *testing.T) {
 			}
 		}
 	}
-}
-
-// TestKeywordHelp checks that the help for each word of the language has the whole text that editors show.
-func TestKeywordHelp(t *testing.T) {
-	words := regexp.MustCompile(`[\pL\pN%]+`)
-	for _, word := range languageWords() {
-		got := words.FindAllString(help.KeywordHelp([]string{word}), -1)
-		for _, want := range words.FindAllString(dsl.About(word), -1) {
-			if !slices.Contains(got, want) && want != "or" { // "or" can stand between two examples
-				t.Errorf("the help for `%s` lacks the word %q", word, want)
-			}
-		}
-		if len(got) == 0 {
-			t.Errorf("`%s` has no help", word)
-		}
-	}
-}
-
-// languageWords returns the keywords, the measures, the distributions and the first words of alternative spellings.
-func languageWords() []string {
-	words := help.Keywords()
-	for _, family := range dist.Families {
-		words = append(words, family.Name)
-	}
-	for _, synonym := range syntax.Synonyms {
-		word, _, _ := strings.Cut(synonym.Typed, " ")
-		words = append(words, strings.ToLower(word))
-	}
-	return words
 }
 
 // helpOutput runs nines, expects it to succeed, and returns its standard output.

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -23,8 +22,6 @@ import (
 	"nines/cmd/internal/cli/disk"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/commands"
-	"nines/cmd/internal/commands/core"
-	"nines/cmd/internal/commands/simulate"
 	"nines/model/modeltest"
 )
 
@@ -75,8 +72,8 @@ var writers = []writer{
 	{line: "import galileo tree.dft --output OUT", reads: "tree.dft", replaces: cli.AnyFile},
 	{line: "import compose . --update shop.nines", edits: "shop.nines"},
 	{line: "known --output OUT", reads: "figures.csv", replaces: cli.AnyFile},
-	{line: "fit log.csv --output OUT", reads: "log.csv", replaces: cli.EarlierFit},
-	{line: "fit log.csv --update shop.nines --output OUT", reads: "log.csv used.nines", replaces: cli.EarlierFit},
+	{line: "fit log.csv --output OUT", reads: "log.csv", replaces: cli.OwnModel},
+	{line: "fit log.csv --update shop.nines --output OUT", reads: "log.csv used.nines", replaces: cli.OwnModel},
 	{line: "fit log.csv --update shop.nines --output ./shop.nines", edits: "shop.nines"},
 	{line: "fit log.csv --update shop.nines", edits: "shop.nines"},
 	{line: "replay shop.nines log.csv --runs 2 --output OUT", reads: bothModels + " log.csv"},
@@ -137,7 +134,6 @@ func (w writer) expect(t *testing.T, wantCode int, wantMessage string, meanwhile
 	t.Helper()
 	var stderr bytes.Buffer
 	p := cli.NewProgram(nil, io.Discard, &stderr)
-	defer func() { p.ReleaseContext() }()
 	root := commands.Root(p)
 	start := root.PersistentPreRunE
 	root.PersistentPreRunE = func(c *cobra.Command, args []string) error {
@@ -148,10 +144,7 @@ func (w writer) expect(t *testing.T, wantCode int, wantMessage string, meanwhile
 		return err
 	}
 	root.SetArgs(strings.Fields(strings.ReplaceAll(w.line, "OUT", outFile)))
-	code := exit.OK
-	if err := p.Ending(root.Execute()); err != nil {
-		code = p.PrintError(err)
-	}
+	code := p.Run(root.Execute)
 	if code != wantCode || !regexp.MustCompile(wantMessage).Match(stderr.Bytes()) {
 		t.Errorf("exit %d, want %d and %q:\n%s", code, wantCode, wantMessage, &stderr)
 	}
@@ -160,6 +153,13 @@ func (w writer) expect(t *testing.T, wantCode int, wantMessage string, meanwhile
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func writeTestFile(t *testing.T, name, text string) {
+	t.Helper()
+	if err := os.WriteFile(name, []byte(text), 0o666); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -196,7 +196,7 @@ var guards = map[string]func(t *testing.T, w writer){
 		writeTestFile(t, "mine.nines", namesake)
 		must(t, os.Symlink("mine.nines", outFile))
 		if w.replaces == cli.AnyFile {
-			w.expect(t, exit.OK, "is in mine.nines.bak", nil)
+			w.expect(t, exit.CodeOK, "is in mine.nines.bak", nil)
 			wantContent(t, "mine.nines.bak", namesake)
 			return
 		}
@@ -204,12 +204,12 @@ var guards = map[string]func(t *testing.T, w writer){
 		wantContent(t, "mine.nines", namesake)
 	},
 	"a model with another extension gets a backup": func(t *testing.T, w writer) {
-		if w.edits != "" || w.replaces == cli.NoFile || w.replaces == cli.EarlierFit {
+		if w.edits != "" || w.replaces == cli.NoFile || w.replaces == cli.OwnModel {
 			return
 		}
 		writeTestFile(t, outFile, guardedModel)
 		for range 3 {
-			w.expect(t, exit.OK, "", nil)
+			w.expect(t, exit.CodeOK, "", nil)
 		}
 		wantContent(t, outFile+".bak", guardedModel)
 		if disk.HasContent(outFile + "-2.bak") {
@@ -218,7 +218,7 @@ var guards = map[string]func(t *testing.T, w writer){
 	},
 	"a model that is saved meanwhile stays": func(t *testing.T, w writer) {
 		file := w.edits
-		if w.replaces == cli.NoFile || w.replaces == cli.EarlierFit {
+		if w.replaces == cli.NoFile || w.replaces == cli.OwnModel {
 			file = outFile
 		}
 		if file == "" {
@@ -239,7 +239,7 @@ var guards = map[string]func(t *testing.T, w writer){
 		must(t, err)
 		defer log.Close()
 		must(t, os.Symlink(fmt.Sprint("/dev/fd/", log.Fd()), outFile))
-		w.expect(t, exit.OK, "", nil)
+		w.expect(t, exit.CodeOK, "", nil)
 		if added, kept := strings.CutPrefix(contentOf(t, "log"), earlierText); !kept || added == "" {
 			t.Errorf("kept the log: %v, added %.80q", kept, added)
 		}
@@ -261,7 +261,7 @@ var guards = map[string]func(t *testing.T, w writer){
 		}
 		want := describe()
 		before := contentOf(t, file)
-		w.expect(t, exit.OK, "", nil)
+		w.expect(t, exit.CodeOK, "", nil)
 		if got := describe(); got != want || contentOf(t, file) == before {
 			t.Errorf("got %s, want %s and a new content", got, want)
 		}
@@ -278,15 +278,14 @@ func (w writer) expectStop(t *testing.T, reason error, code int) {
 		w.expect(t, code, "", stop)
 	case strings.HasPrefix(w.line, "check ") && w.edits == "" && code != exit.CodeInterrupted: // It has all its verdicts.
 		file := w.target(t)
-		w.expect(t, exit.OK, "time ran out", stop)
+		w.expect(t, exit.CodeOK, "time ran out", stop)
 		if contentOf(t, file) == earlierText {
 			t.Error("the earlier result is still there")
 		}
 	case w.isProgress:
-		file := w.target(t)
+		w.target(t)
 		w.expect(t, code, "", stop)
-		_, err := simulate.ReadRecord(file)
-		must(t, err)
+		writer{line: w.line + " --resume OUT"}.expect(t, exit.CodeOK, "^$", nil)
 	default:
 		file := w.target(t)
 		before := contentOf(t, file)
@@ -310,7 +309,7 @@ func TestWriteGuards(t *testing.T) {
 		"simulate shop.nines --runs 20 --shard 1/1 -o shop.part",
 		"import terraform . -o cloud.nines",
 	} {
-		writer{line: line}.expect(t, exit.OK, "", nil)
+		writer{line: line}.expect(t, exit.CodeOK, "", nil)
 	}
 	for _, w := range writers {
 		for name, guard := range guards {
@@ -326,16 +325,18 @@ func TestWriteGuards(t *testing.T) {
 	}
 }
 
-// TestSameResultAfterTimeout checks that a command ends in the same way if it finds its own result.
-func TestSameResultAfterTimeout(t *testing.T) {
+// TestWritesAreDeclared checks that each command declares its flags to PlanWrites, which finds a missing folder before
+// any input is read.
+func TestWritesAreDeclared(t *testing.T) {
 	t.Chdir(t.TempDir())
-	timedOut, cancel := context.WithTimeout(t.Context(), 0)
-	defer cancel()
-	for range 2 {
-		p := cli.NewProgram(nil, io.Discard, io.Discard)
-		p.Ctx = timedOut
-		p.Stop.HasEstimate = true
-		must(t, p.Ending(p.Write(outFile, []byte(earlierText))))
+	for _, w := range writers {
+		if hasFlag := strings.Contains(w.line, " --"); !hasFlag || w.edits != "" {
+			continue
+		}
+		t.Run(w.line, func(t *testing.T) {
+			w.line = strings.Replace(w.line, "OUT", "missing/OUT", 1)
+			w.expect(t, exit.CodeInvalid, "the folder missing does not exist", nil)
+		})
 	}
 }
 
@@ -343,7 +344,8 @@ func TestSameResultAfterTimeout(t *testing.T) {
 func TestWritersAreListed(t *testing.T) {
 	for _, c := range commands.Root(cli.NewProgram(nil, io.Discard, io.Discard)).Commands() {
 		c.Flags().VisitAll(func(flag *pflag.Flag) {
-			if value, _ := pflag.UnquoteUsage(flag); value != "FILE" || slices.Contains(cli.InputFlags, flag.Name) {
+			_, isInput := flag.Annotations["input"] // set by cli.DeclareInput
+			if value, _ := pflag.UnquoteUsage(flag); value != "FILE" || isInput {
 				return
 			}
 			uses := func(w writer) bool {
@@ -351,31 +353,21 @@ func TestWritersAreListed(t *testing.T) {
 				return words[0] == c.Name() && slices.Contains(words, "--"+flag.Name)
 			}
 			if !slices.ContainsFunc(writers, uses) {
-				t.Errorf("add `%s --%s` to writers and destinationFlags, or to inputFlags", c.Name(), flag.Name)
+				t.Errorf("add `%s --%s` to writers and to its PlanWrites, or call cli.DeclareInput", c.Name(), flag.Name)
 			}
 		})
 	}
 	writes := regexp.MustCompile(
 		`\b(os\.(WriteFile|Create|OpenFile|Rename|Remove|Truncate)\w*|ReplaceFile|AppendToStream|CreateNumbered)\(`)
 	guardFiles := []string{
-		"cmd/internal/cli/disk/files.go", "cmd/internal/cli/output_guard.go", "cmd/internal/cli/output_backup.go",
+		"cmd/internal/cli/disk/disk.go", "cmd/internal/cli/output_guard.go", "cmd/internal/cli/output_backup.go",
 	}
-	for _, file := range append(codeBelow(t, "cmd/internal"), "cmd/run.go") {
+	for _, file := range codeBelow(t, "cmd") {
+		if file == "cmd/page/main.go" { // a separate program, which writes the static site
+			continue
+		}
 		if call := writes.FindString(read(t, repo+"/"+file)); call != "" && !slices.Contains(guardFiles, file) {
 			t.Errorf("%s calls %s), but must use Program.Write or Program.Edit", file, call)
 		}
 	}
-}
-
-// TestWatchGuard checks that the watch page saves through the guards too.
-func TestWatchGuard(t *testing.T) {
-	watched := &core.WatchedModel{File: filepath.Join(t.TempDir(), "shop.nines")}
-	writeTestFile(t, watched.File, "read")
-	_, _, err := watched.Read()
-	must(t, err)
-	writeTestFile(t, watched.File, "saved meanwhile")
-	if watched.Write([]byte("from the page")) == nil {
-		t.Error("got no error")
-	}
-	wantContent(t, watched.File, "saved meanwhile")
 }

@@ -1,3 +1,4 @@
+// Package build identifies the running program: its version for people, and its exact build for saved simulations.
 package build
 
 import (
@@ -17,17 +18,17 @@ import (
 //
 // Call it before a long simulation, because the executable file may be replaced in the meantime.
 var Name = sync.OnceValue(func() string {
-	executable, _ := os.Executable() // nameOfBuild handles a missing file
-	return NameOfBuild(buildInfo().Main.Version, executable)
+	executable, _ := os.Executable() // nameOf handles a missing file
+	return nameOf(buildInfo().Main.Version, executable)
 })
 
 // pseudoVersion matches the time and the commit in the version that Go gives to a commit without a tag.
 var pseudoVersion = regexp.MustCompile(`\d{14}-[0-9a-f]{12}`)
 
-// NameOfBuild returns the module version of a tagged release, which is the same on all platforms. Different development
+// nameOf returns the module version of a tagged release, which is the same on all platforms. Different development
 // builds can have the same version, so it names them by a checksum of their executable file. If that file cannot be
 // read, the name is unlike any other.
-func NameOfBuild(version, executable string) string {
+func nameOf(version, executable string) string {
 	hasLocalEdits := strings.HasSuffix(version, "+dirty")
 	if strings.HasPrefix(version, "v") && !hasLocalEdits && !pseudoVersion.MatchString(version) {
 		return version

@@ -1,10 +1,11 @@
+// Package exit has the exit codes of nines, and the errors that carry them.
 package exit
 
 import "fmt"
 
 // The exit codes of all commands.
 const (
-	OK              = 0   // success
+	CodeOK          = 0   // success
 	CodeUnmet       = 1   // the model is valid, but a requirement or another check failed
 	CodeInvalid     = 2   // the model or the command line has an error
 	CodeUndecided   = 3   // there is no result: it did not converge, a limit was reached, or no method applies
@@ -37,25 +38,22 @@ const NoHint = ""
 func Sentence(format string, args ...any) error { return fmt.Errorf(format, args...) }
 
 // Usage returns the error for a mistake on the command line or in a file that it names. The message and the hint
-// are full sentences. The hint may be noHint.
+// are full sentences. The hint may be NoHint.
 func Usage(hint, format string, args ...any) *Error {
 	return &Error{Code: CodeInvalid, Err: Sentence(format, args...), Hint: hint}
 }
 
-// Unmet returns the error of a command whose check of a valid model failed. It has the exit code exitUnmet, the
+// Unmet returns the error of a command whose check of a valid model failed. It has the exit code CodeUnmet, the
 // formatted message, and the hint.
 func Unmet(hint, format string, args ...any) *Error {
 	return &Error{Code: CodeUnmet, Err: Sentence(format, args...), Hint: hint}
 }
 
-// Undecided returns the error of a command that could not reach a result. It has the exit code exitUndecided, the
+// Undecided returns the error of a command that could not reach a result. It has the exit code CodeUndecided, the
 // formatted message, and the hint.
 func Undecided(hint, format string, args ...any) *Error {
 	return &Error{Code: CodeUndecided, Err: Sentence(format, args...), Hint: hint}
 }
-
-// ErrInterrupted is the message for Ctrl-C.
-var ErrInterrupted = Sentence("Interrupted.")
 
 // InterruptedAfter returns the error of a command whose simulation was stopped by the user.
 func InterruptedAfter(runs int) *Error {

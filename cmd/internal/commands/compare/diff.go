@@ -11,7 +11,6 @@ import (
 	"nines/cmd/internal/analyze/gate"
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/exit"
-	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/render"
@@ -70,9 +69,9 @@ mission time, "hours", "up at" or currency changes the meaning of a measure.`,
 		Args: func(c *cobra.Command, args []string) error {
 			const hint = "Run `nines diff OLD NEW`, or `nines diff --against REF FILE`."
 			if f.against != "" {
-				return flagtype.ExactArguments(1, "one model file with --against", hint)(c, args)
+				return cli.ExactArguments(1, "one model file with --against", hint)(c, args)
 			}
-			return flagtype.ExactArguments(2, "two model files", hint)(c, args)
+			return cli.ExactArguments(2, "two model files", hint)(c, args)
 		},
 		ValidArgsFunction: cli.CompleteFile,
 	}
@@ -85,7 +84,9 @@ mission time, "hours", "up at" or currency changes the meaning of a measure.`,
 	flags.Func("fail-if", "exit with 1 if `CONDITION` is true (repeatable)", f.failIf.Set)
 	f.DecideFlags.Bind(c)
 	f.OutputsFlags.Bind(c, render.Formats(new(diffs.Diff))...)
+	c.PreRunE = p.PlanOutput
 	c.RunE = func(_ *cobra.Command, files []string) error { return diff(p, files, f) }
+	p.AllowDefaultModel(c, cli.DefaultModel{OnlyWith: "against"})
 	return c
 }
 
@@ -95,7 +96,7 @@ mission time, "hours", "up at" or currency changes the meaning of a measure.`,
 func diff(p *cli.Program, files []string, f *diffFlags) error {
 	// Replace outdated names of measures with the current ones.
 	for i := range f.failIf {
-		f.failIf[i].Measure = p.UpgradeMeasureName(string(f.failIf[i].Measure))
+		f.failIf[i].Measure = upgradeMeasureName(p, string(f.failIf[i].Measure))
 	}
 	outputs, err := f.Outputs()
 	if err != nil {
@@ -141,8 +142,8 @@ type gatedDiff struct {
 }
 
 // compareVersions evaluates both versions and checks the conditions of --fail-if. old is nil if the model is new.
-func compareVersions(p *cli.Program,
-	old, changed *compiled.Model, f *diffFlags, opts analyze.CompareOptions,
+func compareVersions(
+	p *cli.Program, old, changed *compiled.Model, f *diffFlags, opts analyze.CompareOptions,
 ) (_ *gatedDiff, err error) {
 	var written []dsl.Declaration
 	var before *analyze.Version
@@ -243,9 +244,11 @@ func gateOutcome(p *cli.Program, findings []gate.Finding, problems []model.Diagn
 			"Cannot decide --fail-if, because the imported files no longer show that requests reach %s.",
 			safe.Text(model.JoinNames(worst.Names)))
 	case worst.Reason == gate.Unknown:
-		return exit.Undecided(safe.Text(worst.Help), "Cannot decide --fail-if, because the model leaves a result open: %s.", listed)
+		return exit.Undecided(safe.Text(worst.Help),
+			"Cannot decide --fail-if, because the model leaves a result open: %s.", listed)
 	case worst.Reason == gate.Imprecise:
-		return exit.Undecided(precisionHint(worst.Condition), "The results are too imprecise to decide --fail-if: %s.", listed)
+		return exit.Undecided(precisionHint(worst.Condition),
+			"The results are too imprecise to decide --fail-if: %s.", listed)
 	}
 	return nil
 }
@@ -267,7 +270,7 @@ func openVersions(p *cli.Program, files []string, f *diffFlags) (before, after *
 	oldFile, newFile := files[0], files[len(files)-1]
 	addedSinceRevision := false
 	if f.against != "" {
-		// ReadRevision returns the name under which p.files holds the old text, or "" if there is none.
+		// ReadRevision returns the name under which p.Files holds the old text, or "" if there is none.
 		oldFile, err = p.Files.ReadRevision(f.against, newFile)
 		if err != nil {
 			return nil, nil, err

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/analyze/gate"
-	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/words/failure"
@@ -45,8 +44,8 @@ func parseCondition(s string) (gate.Condition, error) {
 	}
 	c.Measure = model.Measure(words[0])
 	c.Direction = words[1]
-	measures := flagtype.MeasureNames()
-	isMeasure := slices.Contains(measures, words[0]) || c.Measure == flagtype.OldAvailability // the former name still works
+	measures := measureNames()
+	isMeasure := slices.Contains(measures, words[0]) || c.Measure == oldAvailability // the former name still works
 	if !isMeasure {
 		return c, exit.Usage(failure.DidYouMean(words[0], measures), "There is no measure `%s`.", c.Measure)
 	}
@@ -75,13 +74,13 @@ func setAmount(c *gate.Condition, amount string) error {
 		return nil
 	}
 	downtimeMeasures := []model.Measure{
-		flagtype.OldAvailability, model.Availability, model.Unavailability, model.Downtime, model.Planned,
+		oldAvailability, model.Availability, model.Unavailability, model.Downtime, model.Planned,
 	}
 	if !slices.Contains(downtimeMeasures, c.Measure) {
 		return exit.Usage(fmt.Sprintf("Give a percentage, as in `--fail-if '%s %s 5%%'`.", c.Measure, c.Direction),
 			"An amount of downtime such as `%s` applies only to availability, downtime and planned downtime.", amount)
 	}
-	availability, err := cli.ParseAvailability(amount)
+	availability, err := flagtype.ParseAvailability(amount)
 	c.MaxDowntime = availability.Q * model.Year
 	return err
 }

@@ -1,2 +1,3 @@
-// Package compare has the commands diff and sweep.
+// Package compare has the commands that compare designs: diff for two versions of a model, and sweep for the values of
+// its params.
 package compare

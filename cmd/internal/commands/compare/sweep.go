@@ -16,12 +16,12 @@ import (
 	"nines/model"
 )
 
-// SweepFlags holds the flags of `nines sweep`.
-type SweepFlags struct {
+// sweepFlags holds the flags of `nines sweep`.
+type sweepFlags struct {
 	cli.ModelFlags
 	cli.OutputFlags
 	cli.LimitFlags
-	Varied   sweptParams       // the values of --vary
+	varied   sweptParams       // the values of --vary
 	measures flagtype.WordList // the values of --measure
 	picture  cli.PictureFlags
 	all      bool
@@ -32,7 +32,7 @@ const maxPoints = 10_000
 
 // SweepCommand defines `nines sweep`.
 func SweepCommand(p *cli.Program) *cobra.Command {
-	f := &SweepFlags{measures: flagtype.WordList{Options: flagtype.MeasureNames(), OldWord: flagtype.OldAvailability}}
+	f := &sweepFlags{measures: flagtype.WordList{Options: measureNames(), OldWord: oldAvailability}}
 	c := &cobra.Command{
 		Use:   "sweep FILE",
 		Short: "Show how the results change as a param varies",
@@ -55,30 +55,34 @@ If the values change the running cost, it also marks the cheapest of those.`,
   nines sweep shop.nines --vary detect=1s..5m:log:20 --plot detect.svg
   nines sweep shop.nines --vary pods=2..6 --measure downtime,mttf
   nines sweep shop.nines --vary pods=2..6 --vary zones=1..3 --format csv`,
-		Args: flagtype.OneModel,
+		Args: cli.OneModel,
 	}
 	f.ModelFlags.Bind(c)
 	flags := c.Flags()
-	flags.Var(&f.Varied, "vary", "the param to vary and its values, as `NAME=VALUES` (at most twice)")
+	flags.Var(&f.varied, "vary", "the param to vary and its values, as `NAME=VALUES` (at most twice)")
 	flags.Var(&f.measures, "measure", "comma-separated `MEASURES` to show: "+
 		strings.Join(f.measures.Options, ", ")+" (default availability,nines,downtime)")
 	flags.BoolVar(&f.all, "all", false, "also show minor services, and those that the params do not affect")
 	f.picture.BindPlot(c, "plot", "the first measure")
 	f.LimitFlags.Bind(c)
 	f.OutputFlags.Bind(c, render.Formats(new(sweeps.Sweep))...)
+	c.PreRunE = func(c *cobra.Command, args []string) error {
+		return p.PlanWrites(c, args, cli.Destination{Flag: "output"}, f.picture.Destination())
+	}
 	c.RunE = func(_ *cobra.Command, files []string) error { return sweep(p, files, f) }
+	p.AllowDefaultModel(c, cli.DefaultModel{})
 	return c
 }
 
-// Check returns an error if --vary is missing, if it gives more than maxPoints combinations, or if the chart has an
+// check returns an error if --vary is missing, if it gives more than maxPoints combinations, or if the chart has an
 // unknown format.
-func (f *SweepFlags) Check() error {
+func (f *sweepFlags) check() error {
 	points := 1
-	for _, param := range f.Varied {
+	for _, param := range f.varied {
 		points *= len(param.Values)
 	}
 	switch {
-	case len(f.Varied) == 0:
+	case len(f.varied) == 0:
 		return exit.Usage(varyHint, "`nines sweep` needs a param to vary.")
 	case points > maxPoints:
 		return exit.Usage(fewerValuesHint,
@@ -90,8 +94,8 @@ func (f *SweepFlags) Check() error {
 // sweep evaluates one model for every combination of the values of --vary, and writes a table and, with --plot, a
 // chart. Without --measure it shows availability, nines and downtime. It returns an error if the format of the model
 // has no params.
-func sweep(p *cli.Program, files []string, f *SweepFlags) error {
-	if err := f.Check(); err != nil {
+func sweep(p *cli.Program, files []string, f *sweepFlags) error {
+	if err := f.check(); err != nil {
 		return err
 	}
 	if _, err := p.Files.Read(files[0]); err != nil { // RequireParams needs the text to recognize the format
@@ -105,18 +109,18 @@ func sweep(p *cli.Program, files []string, f *SweepFlags) error {
 		return err
 	}
 	a.Limits = f.Limits
-	s, err := present.NewSweep(a.Model, f.Varied, sweepMeasures(p, f.measures.Chosen))
+	s, err := present.NewSweep(a.Model, f.varied, sweepMeasures(p, f.measures.Chosen))
 	if err != nil {
 		return err
 	}
 	s.Complete = f.all || len(a.Targets) > 0
-	// A chart of two params can show only one service. Check that now, so that an error comes before the slow work.
-	if len(f.Varied) > 1 && f.picture.File != "" && len(a.Targets) > 1 {
+	// A chart of two params can show only one service. check that now, so that an error comes before the slow work.
+	if len(f.varied) > 1 && f.picture.File != "" && len(a.Targets) > 1 {
 		if _, err := analyze.OnlyHeadline(a.System, a.Targets, "A chart of two params"); err != nil {
 			return err
 		}
 	}
-	if err := present.EvaluateSweep(p.Ctx, a, s, f.Varied); err != nil {
+	if err := present.EvaluateSweep(p.Ctx, a, s, f.varied); err != nil {
 		return err
 	}
 	if f.picture.File != "" {
@@ -135,7 +139,7 @@ func sweepMeasures(p *cli.Program, names []string) []model.Measure {
 	}
 	var measures []model.Measure
 	for _, name := range names {
-		measures = append(measures, p.UpgradeMeasureName(name))
+		measures = append(measures, upgradeMeasureName(p, name))
 	}
 	return lists.Unique(measures)
 }

@@ -12,7 +12,6 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/disk"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/input/load"
@@ -33,7 +32,7 @@ type checkFlags struct {
 	strict           bool           // --strict: warnings fail the check
 	exitZero         bool           // --exit-zero: missed and undecided requirements do not fail the check
 	fix              bool           // --fix: correct typos first
-	sure             flagtype.Share // --sure: the probability with which a requirement must be met, given uncertain params
+	sure             flagtype.Share // --sure: the chance that a requirement needs, given uncertain params
 
 	slo sloFiles
 
@@ -71,7 +70,7 @@ Exit codes:
   nines check models --scenario all --strict
   nines check shop.nines -o junit:report.xml -o sarif:nines.sarif
   nines check shop.nines --format markdown -o comment.md`,
-		Args: flagtype.SomeModels,
+		Args: cli.SomeModels,
 	}
 	flags := c.Flags()
 	flags.BoolVar(&f.strict, "strict", false, "exit with 1 if there are warnings")
@@ -85,7 +84,12 @@ Exit codes:
 	f.VariantFlags.Bind(c)
 	f.DecideFlags.Bind(c)
 	f.OutputsFlags.Bind(c, render.Formats(new(checks.Checks))...)
+	cli.DeclareInput(c, "slo")
+	c.PreRunE = p.PlanOutput
 	c.RunE = func(_ *cobra.Command, args []string) error { return check(p, args, f) }
+	p.AllowDefaultModel(c, cli.DefaultModel{
+		ChoiceHint: "Name the one you want, or run `nines check .` to check them all.",
+	})
 	return c
 }
 
@@ -271,7 +275,7 @@ func showNewDiagnostics(p *cli.Program, diagnostics []model.Diagnostic, f *check
 // fixTypos applies the suggested edits of a file's errors to the file, and lists them. It returns an error for standard
 // input and for files that are not in the nines language.
 func fixTypos(p *cli.Program, file string) error {
-	if file == disk.Stdio || p.Files.FormatOf(file) != load.Native {
+	if file == cli.Stdio || p.Files.FormatOf(file) != load.Native {
 		return exit.Usage("Name a *"+load.Extension+" file, or leave out `--fix`.",
 			"--fix can only edit model files, not `%s`.", file)
 	}

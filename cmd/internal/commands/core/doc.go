@@ -1,2 +1,2 @@
-// Package core has the commands init, eval, explain, improve, check and watch.
+// Package core has the commands that a new user needs first: init, eval, explain, improve, check and watch.
 package core

@@ -51,7 +51,7 @@ eval exits with 0 even if a requirement is missed. Use nines check in CI.`,
   nines eval shop.nines --scenario all
   nines eval shop.nines --verify
   nines eval fault-tree.xml basic-events.xml`,
-		Args: flagtype.OneModel,
+		Args: cli.OneModel,
 	}
 	f.ModelFlags.Bind(c)
 	f.method = flagtype.NewChoice(string(analyze.Auto), string(analyze.Exact), string(analyze.Approximate))
@@ -67,7 +67,9 @@ eval exits with 0 even if a requirement is missed. Use nines check in CI.`,
 	flags.BoolVar(&f.ranges, "ranges", false, "show the likely range from params with ranges, even if that is slow")
 	f.LimitFlags.Bind(c)
 	f.OutputFlags.Bind(c, render.Formats(new(report.Report))...)
+	c.PreRunE = p.PlanOutput
 	c.RunE = func(_ *cobra.Command, files []string) error { return eval(p, files, f) }
+	p.AllowDefaultModel(c, cli.DefaultModel{})
 	return c
 }
 
@@ -152,8 +154,8 @@ func evalOutcome(p *cli.Program, e *analyze.Evaluation, v *analyze.Verification)
 	return nil
 }
 
-// disagreementError returns an error with the code exitUnmet if the simulation of --verify contradicts any calculated
-// value. Otherwise it returns nil.
+// disagreementError returns an error with the code exit.CodeUnmet if the simulation of --verify contradicts any
+// calculated value. Otherwise it returns nil.
 func disagreementError(v *analyze.Verification) error {
 	disagreements, ofApproximations := v.Disagreements()
 	if disagreements == 0 {

@@ -44,7 +44,7 @@ another. --all and --format json also cover the model's other top-level results.
   nines explain shop.nines --system checkout --cuts 20 --order 2
   nines explain shop.nines --importance birnbaum,raw,rrw
   nines explain fault-tree.xml --cuts 0 --format json`,
-		Args: flagtype.OneModel,
+		Args: cli.OneModel,
 	}
 	f.ModelFlags.Bind(c)
 	flags := c.Flags()
@@ -59,7 +59,9 @@ another. --all and --format json also cover the model's other top-level results.
 	flags.BoolVar(&f.all, "all", false, "show every top-level service, fix, column and note")
 	f.LimitFlags.Bind(c)
 	f.OutputFlags.Bind(c, render.Formats(new(explained.Explained))...)
+	c.PreRunE = p.PlanOutput
 	c.RunE = func(_ *cobra.Command, files []string) error { return explain(p, files, f, flags.Changed("cuts")) }
+	p.AllowDefaultModel(c, cli.DefaultModel{})
 	return c
 }
 

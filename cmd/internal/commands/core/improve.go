@@ -10,7 +10,6 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/disk"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/output/present"
@@ -82,7 +81,7 @@ exits with 3 if the model lacks an input that is needed to confirm the plan.`,
 		Example: `  nines improve shop.nines --to 99.99%
   nines improve shop.nines --to 99.99% --keep payments --write better.nines
   nines improve shop.nines --to 99.99% --soften reviews --soften email=30m`,
-		Args: flagtype.ExactArguments(1, "one model file", flagtype.DefaultHint),
+		Args: cli.ExactArguments(1, "one model file", cli.DefaultHint),
 	}
 	f.BindModel(c)
 	f.BindScenario(c)
@@ -100,13 +99,20 @@ exits with 3 if the model lacks an input that is needed to confirm the plan.`,
 	f.picture.BindPlot(c, "plot", "how the downtime falls with each change")
 	f.LimitFlags.Bind(c)
 	f.OutputFlags.Bind(c, render.Formats(new(plans.Improved))...)
+	c.PreRunE = func(c *cobra.Command, args []string) error {
+		return p.PlanWrites(c, args,
+			cli.Destination{Flag: "output"},
+			cli.Destination{Flag: "write", Replaces: cli.AnyFile},
+			f.picture.Destination())
+	}
 	c.RunE = func(_ *cobra.Command, files []string) error { return improve(p, files, f) }
+	p.AllowDefaultModel(c, cli.DefaultModel{})
 	return c
 }
 
 // improve runs `nines improve` on the only element of files. It searches for plans and writes the report, and with
 // --plot also a chart. If every plan reaches its target, --write saves the changed model. Otherwise improve returns an
-// error with the code exitUnmet.
+// error with the code exit.CodeUnmet.
 func improve(p *cli.Program, files []string, f *improveFlags) error {
 	if err := f.picture.InferFormat(); err != nil {
 		return err
@@ -158,8 +164,8 @@ func improve(p *cli.Program, files []string, f *improveFlags) error {
 		}
 	}
 	// With `--write -`, the changed model has gone to standard output, so the report must not follow it there.
-	modelWentToStdout := f.write == disk.Stdio && reached
-	reportGoesToStdout := f.OutputFlags.File == disk.Stdio
+	modelWentToStdout := f.write == cli.Stdio && reached
+	reportGoesToStdout := f.OutputFlags.File == cli.Stdio
 	if !modelWentToStdout || !reportGoesToStdout {
 		if err := p.Publish(r, &f.OutputFlags); err != nil {
 			return err

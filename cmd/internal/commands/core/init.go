@@ -7,8 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/disk"
-	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/words/summary"
 )
 
@@ -28,7 +26,7 @@ overwritten. Use - as FILE to print the model instead.`,
 		Example: `  nines init
   nines init shop.nines
   nines init -`,
-		Args: flagtype.OptionalArgument("at most one file", "Run `nines init FILE`."),
+		Args: cli.OptionalArgument("at most one file", "Run `nines init FILE`."),
 		RunE: func(_ *cobra.Command, args []string) error {
 			file := "model.nines"
 			if len(args) > 0 {
@@ -42,7 +40,7 @@ overwritten. Use - as FILE to print the model instead.`,
 // writeStarter writes the starter model to a new file and prints the next steps. It returns an error if the file
 // exists. For "-", it prints only the model.
 func writeStarter(p *cli.Program, file string) error {
-	if file == disk.Stdio {
+	if file == cli.Stdio {
 		return p.Write(file, starter)
 	}
 	if err := p.WriteTo(cli.Destination{File: file, Replaces: cli.NoFile}, starter); err != nil {

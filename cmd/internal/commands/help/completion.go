@@ -15,8 +15,8 @@ import (
 	"nines/dsl"
 )
 
-// AddCompletionCommand adds cobra's completion command, changed so that an unknown shell is an error.
-func AddCompletionCommand(root *cobra.Command) {
+// addCompletionCommand adds cobra's completion command, changed so that an unknown shell is an error.
+func addCompletionCommand(root *cobra.Command) {
 	root.SetCompletionCommandGroupID(OtherCommands)
 	root.InitDefaultCompletionCmd()
 	c, _, err := root.Find([]string{"completion"})
@@ -37,9 +37,9 @@ To see how to install it, add --help after the name of the shell.`
 	}
 }
 
-// AddCompletions registers shell completion for the flags of c. If c takes a FILE and does not complete its arguments
+// addCompletions registers shell completion for the flags of c. If c takes a FILE and does not complete its arguments
 // itself, the shell offers model files for them.
-func AddCompletions(c *cobra.Command) {
+func addCompletions(c *cobra.Command) {
 	if c.ValidArgsFunction == nil && strings.Contains(c.Use, "FILE") {
 		c.ValidArgsFunction = cli.CompleteFile
 	}
@@ -65,12 +65,9 @@ func completeFlag(c *cobra.Command, flag *pflag.Flag) {
 // The model is the one on the command line, or else the only one in the current folder.
 func completeFromModel(namesIn func(files []string) []string) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-		files := args
-		if c.Name() == "export" && len(args) > 0 { // The first argument is the format.
-			files = args[1:]
-		}
+		files := cli.ModelArguments(c, args)
 		if len(files) == 0 {
-			files = ModelsInFolder()
+			files = load.ModelsInFolder()
 			if len(files) != 1 {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}

@@ -7,7 +7,6 @@ import (
 
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/exit"
-	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/words/failure"
 	"nines/dsl"
 )
@@ -21,7 +20,7 @@ func ExplainCodeCommand(p *cli.Program) *cobra.Command {
 "warning[W103]". Without CODE, list all codes.`,
 		Example: `  nines explain-code W103
   nines explain-code`,
-		Args: flagtype.OptionalArgument("one code", "Give one code at a time, as in `nines explain-code W103`."),
+		Args: cli.OptionalArgument("one code", "Give one code at a time, as in `nines explain-code W103`."),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return codeIDs(), cobra.ShellCompDirectiveNoFileComp
 		},

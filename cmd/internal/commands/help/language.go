@@ -42,8 +42,8 @@ func languageHelp() string {
 	return b.String()
 }
 
-// Keywords returns the keywords and measures of the language, without the alternative spellings.
-func Keywords() []string {
+// keywords returns the keywords and measures of the language, without the alternative spellings.
+func keywords() []string {
 	words := syntax.Words()
 	for _, m := range model.Measures() {
 		words = append(words, string(m))
@@ -52,9 +52,9 @@ func Keywords() []string {
 	return slices.Compact(words)
 }
 
-// KeywordHelp returns the help for a keyword, or for each keyword in a phrase such as "fails every 30d". It returns ""
+// keywordHelp returns the help for a keyword, or for each keyword in a phrase such as "fails every 30d". It returns ""
 // unless the first word is part of the language.
-func KeywordHelp(phrase []string) string {
+func keywordHelp(phrase []string) string {
 	var entries []string
 	var covered []string // the words in the titles of the entries
 	for i, typed := range phrase {
@@ -82,7 +82,7 @@ func KeywordHelp(phrase []string) string {
 // standardSpelling returns the keyword for which word is an alternative spelling, such as "needs" for "depends". It
 // returns "" if word is a keyword itself, or is not part of the language.
 func standardSpelling(word string) string {
-	if slices.Contains(Keywords(), word) {
+	if slices.Contains(keywords(), word) {
 		return ""
 	}
 	for _, synonym := range syntax.Synonyms {
@@ -121,7 +121,7 @@ func meaningText(meaning string) string {
 
 // keywordsAbout returns the keywords whose help mentions a word, such as "domain" for "zone".
 func keywordsAbout(word string) []string {
-	return slices.DeleteFunc(Keywords(), func(keyword string) bool {
+	return slices.DeleteFunc(keywords(), func(keyword string) bool {
 		words := strings.FieldsFunc(dsl.About(keyword), func(r rune) bool { return strings.ContainsRune(" `,.:()[]", r) })
 		return !slices.ContainsFunc(words, func(w string) bool { return strings.EqualFold(w, word) })
 	})

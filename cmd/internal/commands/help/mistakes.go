@@ -75,8 +75,8 @@ func similarCommand(typed string, commands []string) string {
 	return model.Nearest(typed, commands)
 }
 
-// FlagFailure turns an error of the flag parser into a usage error.
-func FlagFailure(c *cobra.Command, err error) error {
+// flagFailure turns an error of the flag parser into a usage error.
+func flagFailure(c *cobra.Command, err error) error {
 	hint := fmt.Sprintf("Run `%s --help` to list the flags.", c.CommandPath())
 	var unknown *pflag.NotExistError
 	var invalid *pflag.InvalidValueError
@@ -134,7 +134,7 @@ func invalidFlagValue(invalid *pflag.InvalidValueError, hint string) error {
 		return exit.Usage("For a Monte Carlo simulation, run `nines simulate`. To compare it with the solver, use `--verify`.",
 			"`%s` is not valid. %w", written, cause)
 	}
-	// The flag types of this package return an exitError, which has a full sentence and its own hint.
+	// The flag types of nines return an exit.Error, which has a full sentence and its own hint.
 	if usage, ok := errors.AsType[*exit.Error](cause); ok {
 		return exit.Usage(usage.Hint, "`%s` is not valid. %w", written, cause)
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/disk"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/present"
 	"nines/model"
@@ -23,10 +22,10 @@ func checkAgreement(p *cli.Program, a *present.Agreement, file string, text []by
 func showAgreement(p *cli.Program, a *present.Agreement, update, output string) {
 	p.EndProgressLine()
 	w := p.Stdout
-	if output == disk.Stdio && (update == "" || update == disk.Stdio) { // the model went there
+	if output == cli.Stdio && (update == "" || update == cli.Stdio) { // the model went there
 		w = p.Stderr
 	}
-	if update != "" || output == disk.Stdio {
+	if update != "" || output == cli.Stdio {
 		fmt.Fprintln(w)
 	}
 	fmt.Fprint(w, a.Text(p.Style(w)))

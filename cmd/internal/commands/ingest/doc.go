@@ -1,2 +1,3 @@
-// Package ingest has the commands that read outside data: import, known, fit and replay.
+// Package ingest has the commands that bring outside data to a model: import, known, fit and replay. Only these
+// commands read Terraform or contact a Prometheus server.
 package ingest

@@ -14,7 +14,6 @@ import (
 	"nines/cmd/internal/analyze/replay"
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/exit"
-	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/input/fitted"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/words/failure"
@@ -29,7 +28,7 @@ import (
 // fitFlags holds the flags of `nines fit`.
 type fitFlags struct {
 	cli.OutputFlags
-	ServerFlags
+	serverFlags
 	tableFlags
 	forecast  bool           // give the params ranges that forecast the next year
 	component string         // the name for all incidents of a table without a component column
@@ -88,12 +87,12 @@ metrics. If you have only request counters, use --error-ratio.`,
   nines fit stops.csv --column start=Halted --column minutes=Lost
   nines fit incidents.csv --known db=host.node
   nines fit http://localhost:9090 --update shop.nines`,
-		Args: flagtype.ExactArguments(1, "one CSV file or URL", "Run `nines fit INCIDENTS.csv`, or use - for standard input."),
+		Args: cli.ExactArguments(1, "one CSV file or URL", "Run `nines fit INCIDENTS.csv`, or use - for standard input."),
 	}
 	f.BindFile(c)
 	flags := c.Flags()
-	flags.StringVar(&f.From, "from", "", "`DATE` on which the observed period began (default: the first incident)")
-	flags.StringVar(&f.To, "to", "", "`DATE` on which the observed period ended (default: the last incident)")
+	flags.StringVar(&f.from, "from", "", "`DATE` on which the observed period began (default: the first incident)")
+	flags.StringVar(&f.to, "to", "", "`DATE` on which the observed period ended (default: the last incident)")
 	flags.BoolVar(&f.forecast, "forecast", false, "give the params ranges that forecast the next year")
 	flags.StringVar(&f.component, "component", "", "`NAME` of the service, if the table has no component column")
 	flags.IntVar(&f.deploys, "deploys", 0, "estimate the share of bad deploys, given `N` deploys in the period")
@@ -102,9 +101,17 @@ metrics. If you have only request counters, use --error-ratio.`,
 	flags.Func("units", "number of instances that a name covers, as `COMPONENT=N` (repeatable)", f.addUnits)
 	f.bindTable(c)
 	flags.StringVar(&f.update, "update", "", "write the results to the params with the same names in the model `FILE`")
-	f.ServerFlags.bind(c)
+	f.serverFlags.bind(c)
 	f.bindMap(c)
 	f.bindErrorRatio(c)
+	c.PreRunE = func(c *cobra.Command, args []string) error {
+		return p.PlanWrites(c, args, cli.Destination{
+			Flag:     "output",
+			Updates:  f.update,
+			Replaces: cli.OwnModel,
+			IsOwn:    draft.IsFitOutput,
+		})
+	}
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		if isServer(args[0]) {
 			if err := rejectFlags(c, onlyForFiles, "component", "deploys", "units", "column", "dates", "decimal"); err != nil {
@@ -132,11 +139,11 @@ func fitTable(p *cli.Program, file string, f *fitFlags) error {
 		return err
 	}
 	options := history.Options{Deploys: f.deploys, Known: priors, Forecast: f.forecast}
-	options.From, err = periodBound(incidents, "--from", f.From)
+	options.From, err = periodBound(incidents, "--from", f.from)
 	if err != nil {
 		return err
 	}
-	options.To, err = periodBound(incidents, "--to", f.To)
+	options.To, err = periodBound(incidents, "--to", f.to)
 	if err != nil {
 		return err
 	}
@@ -176,7 +183,7 @@ func fitTable(p *cli.Program, file string, f *fitFlags) error {
 	a := present.AgreementWithLog(&logged, fit, present.LogOptions{
 		File:      file,
 		Doubts:    append(doubts, present.LogGaps(incidents, fit.From, fit.To)...),
-		HasStart:  f.From != "",
+		HasStart:  f.from != "",
 		HasPriors: f.known != nil,
 		Text:      p.Files.Texts[f.update],
 		System:    sys,

@@ -19,7 +19,7 @@ func fitServer(p *cli.Program, address string, f *fitFlags) error {
 		}
 		existing = a.Model
 	}
-	m, err := measure(p, address, &f.ServerFlags, existing)
+	m, err := measure(p, address, &f.serverFlags, existing)
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/disk"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
@@ -25,7 +24,7 @@ type importFlags struct {
 	update    string          // the existing model to update, or "" to create a new one
 	entry     string          // the service that gets the headline, or ""
 	terraform terraformFlags
-	server    ServerFlags
+	server    serverFlags
 }
 
 // ImportCommand defines `nines import`.
@@ -80,10 +79,18 @@ Formats:` + formats.Help(),
 	c.Flags().StringVar(&f.update, "update", "", "apply the changes to the existing model `FILE`, keeping your edits")
 	c.Flags().StringVar(&f.entry, "entry", "", "give the headline to the service `NAME`, which your users call")
 	f.terraform.bind(c)
-	c.Flags().StringVar(&f.server.From, "from", "", "read Prometheus from `DATE` on (default: 30 days before --to)")
-	c.Flags().StringVar(&f.server.To, "to", "", "read Prometheus until `DATE` (default: 5 minutes ago)")
+	c.Flags().StringVar(&f.server.from, "from", "", "read Prometheus from `DATE` on (default: 30 days before --to)")
+	c.Flags().StringVar(&f.server.to, "to", "", "read Prometheus until `DATE` (default: 5 minutes ago)")
 	f.server.bind(c)
 	f.server.bindMap(c)
+	c.PreRunE = func(c *cobra.Command, args []string) error {
+		output := cli.Destination{Flag: "output", Updates: f.update, Replaces: cli.NoFile}
+		// A converted fault tree has no --update, so it is imported again instead.
+		if isConverted := formats[args[0]].Decode != nil; isConverted || f.update != "" {
+			output.Replaces = cli.AnyFile
+		}
+		return p.PlanWrites(c, args, output)
+	}
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		formatName, files := args[0], args[1:]
 		if formatName == "prometheus" {
@@ -125,7 +132,7 @@ func importFiles(p *cli.Program, format *load.Format, files []string, f *importF
 // importFaultTree converts the files of a fault tree to a model, and writes it to the file output. v holds the
 // changes, such as a mission time, with which the tree is compiled.
 func importFaultTree(p *cli.Program, format *load.Format, files []string, output string, v compiled.Variant) error {
-	for _, file := range files { // Decode takes the texts from the cache of p.files.
+	for _, file := range files { // Decode takes the texts from the cache of p.Files.
 		if _, err := p.Files.Read(file); err != nil {
 			return err
 		}
@@ -178,7 +185,7 @@ func importTopology(p *cli.Program, format *load.Format, args []string, f *impor
 
 // checkOneStdin returns an error if the model to update and a file to import are both standard input.
 func checkOneStdin(files []string, update string) error {
-	if update == disk.Stdio && slices.Contains(files, disk.Stdio) {
+	if update == cli.Stdio && slices.Contains(files, cli.Stdio) {
 		return exit.Usage("Replace one `-` with a file name.",
 			"The model and the files to import cannot both come from standard input.")
 	}
@@ -213,7 +220,7 @@ func nothingToImport(format *load.Format, folders []string) error {
 }
 
 // refuseImport shows the diagnostics that say why files cannot be imported. It returns an error without a message that
-// ends the command with exitInvalid.
+// ends the command with exit.CodeInvalid.
 func refuseImport(p *cli.Program, from *load.Format, files []string, diagnostics []model.Diagnostic) error {
 	diagnostics = p.Files.ExplainWrongFormat(from, files, diagnostics)
 	p.ShowDiagnostics(load.Redact(files, diagnostics), model.Note)

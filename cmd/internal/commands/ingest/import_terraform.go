@@ -41,6 +41,7 @@ func (f *terraformFlags) bind(c *cobra.Command) {
 		f.variables = append(f.variables, variableFlag{isFile: true, text: file})
 		return nil
 	})
+	cli.DeclareInput(c, "var-file")
 }
 
 // importTerraform drafts or updates a model from a root module or a plan.

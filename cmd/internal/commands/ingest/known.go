@@ -47,6 +47,13 @@ Use --format csv to see the columns.`,
 			}
 			return nil
 		},
+		PreRunE: func(c *cobra.Command, args []string) error {
+			return p.PlanWrites(c, args, cli.Destination{
+				Flag:          "output",
+				Replaces:      cli.AnyFile,
+				ReplacesInput: out.Format.Value == "csv", // the catalog that it was read from
+			})
+		},
 		RunE: func(_ *cobra.Command, args []string) error { return known(p, args, &out) },
 	}
 	out.Bind(c, render.Formats(new(listings.Figures))...)

@@ -1,7 +1,6 @@
 package ingest
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -9,26 +8,23 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/analyze/replay"
 	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/disk"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/render"
 	"nines/cmd/internal/output/report/events"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/safe"
 	"nines/dsl"
 	"nines/model"
-	"nines/model/history"
 )
 
-// ReplayFlags holds the flags of `nines replay`.
-type ReplayFlags struct {
+// replayFlags holds the flags of `nines replay`.
+type replayFlags struct {
 	cli.ModelFlags
 	cli.OutputFlags
-	ServerFlags
+	serverFlags
 	tableFlags
-	Options   replay.Options    // filled in from the flags, and later from the files that they name
+	options   replay.Options    // filled in from the flags, and later from the files that they name
 	observed  string            // the file of observations, or ""
 	slack     flagtype.Duration // outages this close in time are merged and matched
 	tolerance flagtype.Share    // the allowed error, as a share of the observed downtime
@@ -41,7 +37,7 @@ const maxReplayRuns = 100000
 
 // ReplayCommand defines `nines replay`.
 func ReplayCommand(p *cli.Program) *cobra.Command {
-	f := &ReplayFlags{}
+	f := &replayFlags{}
 	c := &cobra.Command{
 		Use:   "replay FILE FAULTS.csv|URL",
 		Short: "Check a model against the outages that really happened",
@@ -76,15 +72,15 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
   nines replay shop.nines faults.csv --observed errors.json --threshold 1%
   nines replay shop.nines incidents.csv --map 'pg-prod-*=db' --tolerance 20%
   nines replay shop.nines http://localhost:9090 --tolerance 20%`,
-		Args: flagtype.ExactArguments(2, "a model file and a log of faults", "Run `nines replay MODEL.nines FAULTS.csv`."),
+		Args: cli.ExactArguments(2, "a model file and a log of faults", "Run `nines replay MODEL.nines FAULTS.csv`."),
 	}
 	f.BindModel(c)
 	f.BindScenario(c)
 	flags := c.Flags()
 	flags.Lookup("system").Usage = "report on the system or service `NAME` (alias: --service)"
 	flags.StringVar(&f.observed, "observed", "", "read the observed SLI or outages from `FILE`")
-	flags.StringVar(&f.From, "from", "", "`TIME` at which the period begins (default: the start of the data)")
-	flags.StringVar(&f.To, "to", "", "`TIME` at which the period ends (default: the end of the data)")
+	flags.StringVar(&f.from, "from", "", "`TIME` at which the period begins (default: the start of the data)")
+	flags.StringVar(&f.to, "to", "", "`TIME` at which the period ends (default: the end of the data)")
 	flags.Func("map", "rename components of the log, as `PATTERN=NAME`, where * matches any text (repeatable)",
 		f.renames.Add)
 	flags.Func("threshold", "count a failed `SHARE` above this as an outage (default: what 'up at' allows, or 0)",
@@ -93,14 +89,18 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
 		"merge and match outages that are within `DURATION` (default: the shortest row of the SLI, or 5m)")
 	flags.Var(&f.tolerance, "tolerance",
 		"exit with 1 if the model is off by more than `SHARE` of the observed downtime")
-	flags.IntVar(&f.Options.Runs, "runs", replay.DefaultRuns, "replay the log `N` times")
-	flags.Uint64Var(&f.Options.Seed, "seed", 1, "seed `N` for the random numbers")
+	flags.IntVar(&f.options.Runs, "runs", replay.DefaultRuns, "replay the log `N` times")
+	flags.Uint64Var(&f.options.Seed, "seed", 1, "seed `N` for the random numbers")
 	f.bindTable(c)
 	flags.BoolVar(&f.all, "all", false, "list every outage, including the explained ones")
 	f.chart.BindPlot(c, "chart", "a timeline")
 	f.OutputFlags.Bind(c, render.Formats(new(events.Replay))...)
-	f.ServerFlags.bind(c)
+	f.serverFlags.bind(c)
 	f.bindErrorRatio(c)
+	cli.DeclareInput(c, "observed")
+	c.PreRunE = func(c *cobra.Command, args []string) error {
+		return p.PlanWrites(c, args, cli.Destination{Flag: "output"}, f.chart.Destination())
+	}
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		err := rejectFlags(c, onlyForServer, "select", "header", "probe", "error-ratio")
 		if isServer(args[1]) {
@@ -115,9 +115,9 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
 }
 
 // setThreshold parses the value of --threshold. Unlike other shares, it can be 0.
-func (f *ReplayFlags) setThreshold(s string) error {
+func (f *replayFlags) setThreshold(s string) error {
 	if p, err := dsl.Probability(s); err == nil && p.P == 0 {
-		f.Options.Threshold = new(float64) // a pointer to 0, because nil selects the default
+		f.options.Threshold = new(float64) // a pointer to 0, because nil selects the default
 		return nil
 	}
 	var threshold flagtype.Share
@@ -125,37 +125,37 @@ func (f *ReplayFlags) setThreshold(s string) error {
 		return err
 	}
 	fraction := threshold.Fraction()
-	f.Options.Threshold = &fraction
+	f.options.Threshold = &fraction
 	return nil
 }
 
-// Check returns an error if several inputs are standard input, or if --runs is out of range. It also sets the format
+// check returns an error if several inputs are standard input, or if --runs is out of range. It also sets the format
 // of the chart from its file name.
-func (f *ReplayFlags) Check(modelFile, faultsFile string) error {
+func (f *replayFlags) check(modelFile, faultsFile string) error {
 	inputs := []string{modelFile, faultsFile, f.observed}
-	firstStdin := slices.Index(inputs, disk.Stdio)
-	readsStdinTwice := firstStdin >= 0 && slices.Contains(inputs[firstStdin+1:], disk.Stdio)
+	firstStdin := slices.Index(inputs, cli.Stdio)
+	readsStdinTwice := firstStdin >= 0 && slices.Contains(inputs[firstStdin+1:], cli.Stdio)
 	if readsStdinTwice {
 		return exit.Usage("Save the others as files.", "Only one of the inputs can be standard input.")
 	}
-	if f.Options.Runs < 1 || f.Options.Runs > maxReplayRuns {
+	if f.options.Runs < 1 || f.options.Runs > maxReplayRuns {
 		return exit.Usage(exit.NoHint, "--runs must be from 1 to %d.", maxReplayRuns)
 	}
 	return f.chart.InferFormat()
 }
 
-// runReplay runs a log of faults through a model, and writes the report and, with --chart, a timeline. With --tolerance,
-// it returns a usage error if there are no observations. If the model is off by more than the tolerance, it still
-// writes the report, but then returns an error with the code exitUnmet.
-func runReplay(p *cli.Program, modelFile, faultsFile string, f *ReplayFlags) error {
-	if err := f.Check(modelFile, faultsFile); err != nil {
+// runReplay runs a log of faults through a model, and writes the report and, with --chart, a timeline. With
+// --tolerance, it returns a usage error if there are no observations. If the model is off by more than the tolerance,
+// it still writes the report, but then returns an error with the code exit.CodeUnmet.
+func runReplay(p *cli.Program, modelFile, faultsFile string, f *replayFlags) error {
+	if err := f.check(modelFile, faultsFile); err != nil {
 		return err
 	}
 	a, err := p.Load([]string{modelFile}, &f.ModelFlags)
 	if err != nil {
 		return err
 	}
-	f.Options.Slack = f.slack.Seconds
+	f.options.Slack = f.slack.Seconds
 	name, err := analyze.OnlyHeadline(a.System, a.Targets, "A replay")
 	if err != nil {
 		return err
@@ -170,7 +170,7 @@ func runReplay(p *cli.Program, modelFile, faultsFile string, f *ReplayFlags) err
 		return err
 	}
 	target := slices.IndexFunc(a.System.Targets, func(t model.Target) bool { return t.Name == name })
-	result, err := replay.Run(p.Ctx, a.System, a.System.Targets[target], f.Options)
+	result, err := replay.Run(p.Ctx, a.System, a.System.Targets[target], f.options)
 	if err != nil {
 		return err
 	}
@@ -186,7 +186,7 @@ func runReplay(p *cli.Program, modelFile, faultsFile string, f *ReplayFlags) err
 			return err
 		}
 	}
-	r := present.Replay(a, result, f.Options.Seed, inputNotes)
+	r := present.Replay(a, result, f.options.Seed, inputNotes)
 	r.Complete = f.all
 	r.Remarks = remarks
 	if err := p.Publish(r, &f.OutputFlags); err != nil {
@@ -201,102 +201,4 @@ func runReplay(p *cli.Program, modelFile, faultsFile string, f *ReplayFlags) err
 	return exit.Unmet(exit.NoHint, "The model is off by more than the tolerance of %s, which allows %s of downtime. "+
 		"The totals differ by %s, and the mismatched outages add up to %s.",
 		f.tolerance.Text, allowed, difference, mismatched)
-}
-
-// readReplayTables reads the faults, the period and the observations into f.options. It returns the warnings and notes
-// about the files, or an error if one of them is invalid.
-func readReplayTables(p *cli.Program, faultsFile string, sys *model.System, f *ReplayFlags) ([]model.Diagnostic, error) {
-	o := &f.Options
-	o.Renames = f.renames
-	reading := f.reading()
-	reading.Units = replay.Units(sys, f.renames)
-	text, err := p.Files.ReadTable(faultsFile)
-	if err != nil {
-		return nil, err
-	}
-	var faultNotes []model.Diagnostic
-	o.Faults, faultNotes = history.Read(faultsFile, text, reading)
-	if o.Faults == nil {
-		return nil, p.RejectFiles([]string{faultsFile}, faultNotes...)
-	}
-	var fromErr, toErr error
-	o.From, fromErr = periodBound(o.Faults, "--from", f.From)
-	o.To, toErr = periodBound(o.Faults, "--to", f.To)
-	if err := cmp.Or(fromErr, toErr); err != nil {
-		return faultNotes, err
-	}
-	if f.observed == "" {
-		return faultNotes, nil
-	}
-	reading.Columns = nil // --column describes the log
-	observedNotes, err := readObservedFile(p, faultsFile, reading, f)
-	if err != nil {
-		return nil, err
-	}
-	return append(faultNotes, observedNotes...), nil
-}
-
-// reviewTables returns how the tables of a replay were read, and the reasons to doubt that.
-func (f *ReplayFlags) reviewTables(r *replay.Result) (remarks []string, doubts []model.Diagnostic) {
-	o := &f.Options
-	if o.Monitored != nil {
-		return nil, nil
-	}
-	to := r.From.Add(cli.SecondsToDuration(r.Length))
-	review := func(log *history.History) {
-		doubts = slices.Concat(doubts, log.Doubts(r.From, to), present.LogGaps(log, r.From, to))
-	}
-	review(o.Faults)
-	remarks = present.LogColumns(o.Faults)
-	if o.Outages != nil {
-		review(o.Outages)
-		for _, remark := range present.LogColumns(o.Outages) {
-			remarks = append(remarks, safe.Text(f.observed)+": "+remark)
-		}
-	}
-	return remarks, doubts
-}
-
-// readObservedFile reads the file of --observed into f.options, which must already hold the faults from faultsFile. It
-// returns the warnings and notes about the file. It returns an error if the file is invalid, or if it has dates while
-// the faults have plain seconds.
-func readObservedFile(p *cli.Program,
-	faultsFile string, reading history.Reading, f *ReplayFlags,
-) ([]model.Diagnostic, error) {
-	text, err := p.Files.ReadTable(f.observed)
-	if err != nil {
-		return nil, err
-	}
-	// If the faults have plain seconds instead of dates, read a number such as 45000 as seconds here too, and not as a
-	// spreadsheet's date.
-	likeFaults := reading
-	if faultsHaveSeconds := f.Options.Faults.Relative; faultsHaveSeconds {
-		likeFaults.Dates = history.Seconds
-	}
-	notes, ok := f.readObservations(text, likeFaults)
-	if ok {
-		return notes, nil
-	}
-	// The file is invalid. If it was read as seconds only because of the faults, it may be valid with dates. That
-	// mismatch gets its own message.
-	if forcedSeconds := likeFaults.Dates != reading.Dates; forcedSeconds {
-		if _, hasDates := f.readObservations(text, reading); hasDates {
-			return nil, exit.Usage("Give the times of both files in the same way.",
-				"The files cannot be compared: %s has plain seconds, but %s has dates.", faultsFile, f.observed)
-		}
-	}
-	return nil, p.RejectFiles([]string{f.observed}, notes...)
-}
-
-// readObservations parses the file of observations into f.options.Series if it is a time series, and otherwise into
-// f.options.Outages. It returns the diagnostics about the file, and whether the file is valid.
-func (f *ReplayFlags) readObservations(text []byte, reading history.Reading) (notes []model.Diagnostic, ok bool) {
-	o := &f.Options
-	if history.IsSeries(text) {
-		o.Series, notes = history.ReadSeries(f.observed, text, reading)
-		return notes, o.Series != nil
-	}
-	reading.Component = "observed" // a list of outages needs no component column
-	o.Outages, notes = history.Read(f.observed, text, reading)
-	return notes, o.Outages != nil
 }

@@ -16,14 +16,14 @@ import (
 
 // readReplayMetrics fills in f.options from the server at an address. The faults are the own outages of all services,
 // and the observations are the requests to the target. It returns the warnings and notes about the metrics.
-func readReplayMetrics(p *cli.Program,
-	address string, m *compiled.Model, target string, f *ReplayFlags,
+func readReplayMetrics(
+	p *cli.Program, address string, m *compiled.Model, target string, f *replayFlags,
 ) ([]model.Diagnostic, error) {
-	measured, err := measure(p, address, &f.ServerFlags, m)
+	measured, err := measure(p, address, &f.serverFlags, m)
 	if err != nil {
 		return nil, err
 	}
-	o := &f.Options
+	o := &f.options
 	o.Faults = measured.History()
 	services := o.Faults.Components
 	inModel := draft.ModelNames(m.Text(), services)

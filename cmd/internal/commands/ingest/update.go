@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/disk"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/input/compiled"
 	"nines/dsl"
@@ -47,9 +46,9 @@ func writeUpdated(p *cli.Program, source, target string, updated []byte, changes
 			source, strings.Join(changes, " "))
 	}
 	save := p.Write
-	if target == disk.Stdio {
-		if source == disk.Stdio {
-			return p.Write(disk.Stdio, updated)
+	if target == cli.Stdio {
+		if source == cli.Stdio {
+			return p.Write(cli.Stdio, updated)
 		}
 		target = source
 		save = p.Edit

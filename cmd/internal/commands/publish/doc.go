@@ -1,2 +1,3 @@
-// Package publish has the commands report, plot, graph, render and export.
+// Package publish has the commands that put a model or its results into a form to share: report, plot, graph, render
+// and export.
 package publish

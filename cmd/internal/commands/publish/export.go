@@ -2,7 +2,6 @@ package publish
 
 import (
 	"bytes"
-	"io"
 	"maps"
 	"slices"
 
@@ -10,7 +9,6 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/input/load"
 	"nines/model"
 )
@@ -39,17 +37,21 @@ Formats:` + formats.Help(),
 			if err := formats.Arguments(c, args); err != nil {
 				return err
 			}
-			return flagtype.OneModel(c, args[1:])
+			return cli.OneModel(c, args[1:])
 		},
 		ValidArgsFunction: formats.Complete,
 	}
 	f.BindModel(c)
 	f.BindScenario(c)
 	out.BindFile(c)
+	c.PreRunE = func(c *cobra.Command, args []string) error {
+		return p.PlanWrites(c, args, cli.Destination{Flag: "output", IsSource: true})
+	}
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		formatName, files := args[0], args[1:]
 		return export(p, formats[formatName], files, f, out.File)
 	}
+	p.AllowDefaultModel(c, cli.DefaultModel{After: 1})
 	return c
 }
 
@@ -65,17 +67,9 @@ func export(p *cli.Program, format *load.Format, files []string, f *cli.ModelFla
 		unselected := func(t model.Target) bool { return !slices.Contains(f.Systems, t.Name) }
 		sys.Targets = slices.DeleteFunc(sys.Targets, unselected)
 	}
-	return encode(p, output, sys, func(w io.Writer, sys *model.System) error {
-		return format.Encode(w, sys, analyze.OwnUnavailability)
-	})
-}
-
-// encode writes a model to a file with the encoder of some format. If encoding fails, it writes no file, shows
-// everything that the format cannot express, and returns the error that ends the command.
-func encode(p *cli.Program, file string, sys *model.System, encode func(io.Writer, *model.System) error) error {
 	var text bytes.Buffer
-	if err := encode(&text, sys); err != nil {
+	if err := format.Encode(&text, sys, analyze.OwnUnavailability); err != nil {
 		return p.RefuseConversion(err)
 	}
-	return p.Write(file, text.Bytes())
+	return p.Write(output, text.Bytes())
 }

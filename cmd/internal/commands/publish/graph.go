@@ -52,7 +52,7 @@ standard output if that is a pipe or a file.`,
   nines graph shop.nines --down 'zone[1]' --size 1280x720 -o slide.png
   nines graph shop.nines --view blocks --system checkout -o checkout.pdf
   nines graph shop.nines --format mermaid`,
-		Args: flagtype.OneModel,
+		Args: cli.OneModel,
 	}
 	f.BindModel(c)
 	f.BindScenario(c)
@@ -66,10 +66,12 @@ standard output if that is a pipe or a file.`,
 		textFormats = append(textFormats, format.Name)
 	}
 	f.PictureFlags.Bind(c, textFormats...)
+	c.PreRunE = p.PlanOutput
 	c.RunE = func(c *cobra.Command, files []string) error {
 		f.SetDefaultName(c, files[0], f.view.Value) // sets the default file name, such as shop-depends.svg
 		return graph(p, files, f)
 	}
+	p.AllowDefaultModel(c, cli.DefaultModel{})
 	return c
 }
 

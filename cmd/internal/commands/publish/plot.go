@@ -61,7 +61,7 @@ output if that is a pipe or a file.`,
   nines plot shop.nines --kind budget --size 1280x720 -o slide.png
   nines plot shop.nines --scenario all --theme dark -o scenarios.pdf
   nines plot old.nines new.nines --kind reliability --mission 90d -o both.svg`,
-		Args: flagtype.SomeModels,
+		Args: cli.SomeModels,
 	}
 	flags := c.Flags()
 	flags.Var(&f.kind, "kind", "the `KIND` of chart, from the list above")
@@ -72,11 +72,13 @@ output if that is a pipe or a file.`,
 	f.sampleFlags.bind(c)
 	f.LimitFlags.Bind(c)
 	f.PictureFlags.Bind(c)
+	c.PreRunE = p.PlanOutput
 	c.RunE = func(c *cobra.Command, files []string) error {
 		f.SetDefaultName(c, files[0], cmp.Or(f.kind.Value, "nines")) // sets the default file name, such as shop-nines.svg
 		f.hasWindow = flags.Changed("window")
 		return plot(p, files, f)
 	}
+	p.AllowDefaultModel(c, cli.DefaultModel{})
 	return c
 }
 

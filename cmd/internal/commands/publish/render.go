@@ -9,7 +9,6 @@ import (
 
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/exit"
-	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/output/render"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/report/checks"
@@ -27,20 +26,21 @@ func RenderCommand(p *cli.Program) *cobra.Command {
 --format json, and writes it in another format without calculating it again.`,
 		Example: `  nines render result.json
   nines render result.json --format markdown -o comment.md`,
-		Args: flagtype.ExactArguments(1, "one JSON file", "Write `nines render RESULT.json`, or use - for standard input."),
+		Args: cli.ExactArguments(1, "one JSON file", "Write `nines render RESULT.json`, or use - for standard input."),
 	}
-	// Offer the formats of all kinds of results. p.render checks later that the format suits the file.
+	// Offer the formats of all kinds of results. runRender checks later that the format suits the file.
 	formats := slices.Concat(
 		render.Formats(new(report.Report)), render.Formats(new(checks.Checks)), render.Formats(new(diffs.Diff)))
 	f.Bind(c, lists.Unique(formats)...)
 	all := c.Flags().Bool("all", false, cli.AllUsage)
+	c.PreRunE = p.PlanOutput
 	c.RunE = func(_ *cobra.Command, args []string) error { return runRender(p, args[0], f, *all) }
 	return c
 }
 
-// runRender reads a saved JSON result and writes it to each output that f names. all is the value of --all, which expands
-// a summary to the full result. It returns a usage error if the file is not a result that this version can read, or if
-// that kind of result cannot be written in one of the formats.
+// runRender reads a saved JSON result and writes it to each output that f names. all is the value of --all, which
+// expands a summary to the full result. It returns a usage error if the file is not a result that this version can
+// read, or if that kind of result cannot be written in one of the formats.
 func runRender(p *cli.Program, file string, f *cli.OutputsFlags, all bool) error {
 	text, err := p.Files.Read(file)
 	if err != nil {

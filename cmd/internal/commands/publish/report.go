@@ -42,7 +42,7 @@ report exits with 0 even if a requirement is missed. Use nines check in CI.`,
 		Example: `  nines report shop.nines -o shop.html
   nines report shop.nines --simulate --window 30d -o shop.html
   nines report --scenario "black friday" --system checkout -o checkout.html`,
-		Args: flagtype.OneModel,
+		Args: cli.OneModel,
 	}
 	f.ModelFlags.Bind(c)
 	f.flags = c.Flags()
@@ -50,7 +50,10 @@ report exits with 0 even if a requirement is missed. Use nines check in CI.`,
 	f.sampleFlags.bind(c)
 	f.LimitFlags.Bind(c)
 	f.BindFile(c)
+	cli.DeclareOnlyFormat(c, "html")
+	c.PreRunE = p.PlanOutput
 	c.RunE = func(_ *cobra.Command, files []string) error { return writeReport(p, files, f) }
+	p.AllowDefaultModel(c, cli.DefaultModel{})
 	return c
 }
 
@@ -102,7 +105,7 @@ func (f *reportFlags) commandLine(files []string) string {
 func (f *reportFlags) flagWords(names ...string) []string {
 	var words []string
 	for _, name := range names {
-		for _, value := range flagtype.FlagValues(f.flags, name) {
+		for _, value := range flagtype.Values(f.flags, name) {
 			words = append(words, "--"+name, summary.ShellWord(value))
 		}
 	}

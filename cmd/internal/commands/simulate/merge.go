@@ -10,7 +10,6 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/exit"
-	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/output/render"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
@@ -31,10 +30,11 @@ the runs. The part files contain the model, so you do not need it here.`,
 		Example: `  nines simulate shop.nines --runs 1000000 --shard 1/2
   nines simulate shop.nines --runs 1000000 --shard 2/2
   nines merge shop.*.part`,
-		Args: flagtype.OneOrMoreArguments("the part files of a simulation",
+		Args: cli.OneOrMoreArguments("the part files of a simulation",
 			"Create them with `nines simulate --runs RUNS --shard I/N`."),
 	}
 	out.Bind(c, render.Formats(new(report.Report))...)
+	c.PreRunE = p.PlanOutput
 	c.RunE = func(_ *cobra.Command, files []string) error { return merge(p, files, out) }
 	return c
 }
@@ -60,7 +60,7 @@ func merge(p *cli.Program, files []string, out *cli.OutputFlags) error {
 		return err
 	}
 	f.OutputFlags = *out
-	maps.Copy(p.Files.Texts, first.Texts) // p.load then finds the model in this cache and does not read the disk
+	maps.Copy(p.Files.Texts, first.Texts) // p.Load then finds the model in this cache and does not read the disk
 	a, err := p.Load(first.Files, &f.ModelFlags)
 	if err != nil {
 		return err
@@ -100,7 +100,7 @@ func (s *simulation) combine(parts []*record) (*analyze.Simulated, error) {
 				safe.Text(part.Version)) // Clean replaces control characters
 			return s.analyzer.Simulate(s.Ctx, opts)
 		}
-		states = append(states, part.State)
+		states = append(states, part.state)
 	}
 	return s.analyzer.MergeShards(s.Ctx, opts, states)
 }
@@ -110,7 +110,7 @@ func readParts(files []string) ([]*record, error) {
 	var parts []*record
 	fileOf := map[int]string{} // by the number of the shard
 	for _, file := range files {
-		r, err := ReadRecord(file)
+		r, err := readRecord(file)
 		switch {
 		case err != nil:
 			return nil, err

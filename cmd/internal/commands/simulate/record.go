@@ -21,14 +21,14 @@ import (
 // A record is the saved state of a simulation. It is either a checkpoint or a part file, which holds one shard. It has
 // everything that the result depends on, including the source of the model, so it can be used on any machine.
 type record struct {
-	Version string              `json:"nines"`  // the build that wrote it; see buildName
+	Version string              `json:"nines"`  // the build that wrote it; see build.Name
 	Files   []string            `json:"files"`  // the paths of the model, as the user gave them
 	Texts   map[string][]byte   `json:"texts"`  // the content of each file that was read, by path
 	Flags   map[string][]string `json:"flags"`  // the values of recordedFlags, by name
 	Shard   int                 `json:"shard"`  // counts from 1; 0 in a checkpoint
 	Shards  int                 `json:"shards"` // the total number of shards; 0 in a checkpoint
 
-	State        []byte `json:"-"` // the simulator's encoded state
+	state        []byte // the simulator's encoded state
 	otherVersion bool   // another build of nines wrote it, so its state cannot be used
 }
 
@@ -45,7 +45,7 @@ var recordedFlags = []string{
 func (s *simulation) record() *record {
 	r := &record{Version: build.Name(), Files: s.analyzer.Paths, Texts: s.Files.Texts, Flags: map[string][]string{}}
 	for _, name := range recordedFlags {
-		r.Flags[name] = flagtype.FlagValues(s.flags, name)
+		r.Flags[name] = flagtype.Values(s.flags, name)
 	}
 	return r
 }
@@ -77,25 +77,25 @@ const (
 	recordFormat = 4
 )
 
-// Bytes returns the content of a checkpoint or part file, which has this layout:
+// bytes returns the content of a checkpoint or part file, which has this layout:
 //
 //	nines record 4
 //	<SHA-256 checksum of the rest>
 //	<r as JSON>
 //	<the simulator's state>
-func (r *record) Bytes() []byte {
+func (r *record) bytes() []byte {
 	header, err := json.Marshal(r)
 	if err != nil {
 		panic(err) // Numbers and strings can always be encoded.
 	}
-	body := slices.Concat(header, []byte("\n"), r.State)
+	body := slices.Concat(header, []byte("\n"), r.state)
 	start := fmt.Appendf(nil, "%s%d\n%x\n", recordPrefix, recordFormat, sha256.Sum256(body))
 	return append(start, body...)
 }
 
-// ReadRecord reads a part file or a checkpoint in the current format or an older one. It returns an error if the file
+// readRecord reads a part file or a checkpoint in the current format or an older one. It returns an error if the file
 // is not a record, has a newer format, or is damaged.
-func ReadRecord(file string) (*record, error) {
+func readRecord(file string) (*record, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, load.Unreadable(file, err)
@@ -133,7 +133,7 @@ func decodeRecord(text []byte, format int) (r *record, ok bool) {
 		return nil, false
 	}
 	header, state, _ := bytes.Cut(body, []byte("\n"))
-	r = &record{State: state}
+	r = &record{state: state}
 	if err := json.Unmarshal(header, r); err != nil {
 		return nil, false
 	}

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/disk"
 	"nines/cmd/internal/cli/exit"
 )
 
@@ -104,22 +103,22 @@ func environmentInt(name string) (int, error) {
 func (s *simulation) writeShard() error {
 	r := s.record() // the model and the flags, which merge needs
 	opts := s.options(s.analyzer.System)
-	// The empty stoppingRule means that there is no precision goal or time limit to show progress toward.
+	// The empty StoppingRule means that there is no precision goal or time limit to show progress toward.
 	opts.Progress = s.SimulationProgress(s.progressMode.Value, cli.StoppingRule{})
 	state, err := s.analyzer.SimulateShard(s.Ctx, opts, s.shard.index-1, s.shard.count) // counts shards from 0
 	if err != nil {
 		return err
 	}
 	file := s.File
-	if file == disk.Stdio { // -o names no file
+	if file == cli.Stdio { // -o names no file
 		base := filepath.Base(s.analyzer.Paths[0])
 		stem := strings.TrimSuffix(base, filepath.Ext(base))
 		file = fmt.Sprintf("%s.%d-of-%d.part", stem, s.shard.index, s.shard.count)
 	}
 	r.Shard = s.shard.index
 	r.Shards = s.shard.count
-	r.State = state
-	if err := s.Write(file, r.Bytes()); err != nil {
+	r.state = state
+	if err := s.Write(file, r.bytes()); err != nil {
 		return err
 	}
 	fmt.Fprintln(s.Stdout, file)

@@ -1,11 +1,9 @@
+// Package simulate has the commands simulate and merge. They share the format of checkpoints and part files, which
+// record the model and the flags of a simulation with its state.
 package simulate
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -14,14 +12,10 @@ import (
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/cli/flagtype"
-	"nines/cmd/internal/output/excerpt"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/render"
 	"nines/cmd/internal/output/report"
-	"nines/cmd/internal/output/report/events"
-	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/safe"
 	"nines/model"
 )
 
@@ -48,19 +42,13 @@ type simulateFlags struct {
 	all          bool            // print every table and note
 }
 
-// The values of --story.
-const (
-	StoryFirst = "first"
-	StoryWorst = "worst"
-)
-
 // newSimulateFlags adds the flags of simulate to a command. `nines merge` uses it too, to restore the saved flags.
 func newSimulateFlags(c *cobra.Command) *simulateFlags {
 	f := &simulateFlags{
 		flags:        c.Flags(),
 		confidence:   flagtype.Share{Prob: model.ProbOf(0.95), Text: "95%"},
 		method:       flagtype.NewChoice(analyze.SimulationMethods()...),
-		story:        flagtype.Choice{Options: []string{StoryFirst, StoryWorst}},
+		story:        flagtype.Choice{Options: []string{storyFirst, storyWorst}},
 		progressMode: flagtype.NewChoice(cli.ProgressAuto, cli.ProgressJSON, cli.ProgressNone),
 	}
 	f.ModelFlags.Bind(c)
@@ -76,7 +64,7 @@ func newSimulateFlags(c *cobra.Command) *simulateFlags {
 	flags.Uint64Var(&f.seed, "seed", 1, "seed `N` for the random numbers")
 	flags.IntVar(&f.workers, "workers", 0, "use `N` cores, which does not change the result (default all)")
 	flags.Var(&f.story, "story", "print the timeline of one `RUN` instead: first, or the worst of --runs")
-	flags.Lookup("story").NoOptDefVal = StoryFirst // the meaning of --story without a value
+	flags.Lookup("story").NoOptDefVal = storyFirst // the meaning of --story without a value
 	flags.StringVar(&f.trace, "trace", "", "write every event of that run to `FILE` as CSV")
 	flags.Func("shard",
 		"simulate share `I/N` of --runs and write a part file for nines merge "+
@@ -149,8 +137,8 @@ func (f *simulateFlags) check() error {
 	return nil
 }
 
-// SimulateCommand defines `nines simulate`.
-func SimulateCommand(p *cli.Program) *cobra.Command {
+// Command defines `nines simulate`.
+func Command(p *cli.Program) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "simulate FILE",
 		Short: "Estimate the same results by Monte Carlo simulation",
@@ -163,10 +151,19 @@ exhaust its error budget (--window), or to read the timeline of a bad year
   nines simulate shop.nines --runs 10000 --seed 7 --format json
   nines simulate shop.nines --window 30d
   nines simulate shop.nines --story worst --system checkout`,
-		Args: flagtype.OneModel,
+		Args: cli.OneModel,
 	}
 	f := newSimulateFlags(c)
+	cli.DeclareInput(c, "resume")
+	cli.DeclareOwnFormat(c, "shard")
+	c.PreRunE = func(c *cobra.Command, args []string) error {
+		return p.PlanWrites(c, args,
+			cli.Destination{Flag: "output"},
+			cli.Destination{Flag: "trace"},
+			cli.Destination{Flag: "checkpoint", Updates: f.resume})
+	}
 	c.RunE = func(_ *cobra.Command, files []string) error { return simulate(p, files, f) }
+	p.AllowDefaultModel(c, cli.DefaultModel{})
 	return c
 }
 
@@ -217,7 +214,8 @@ func (s *simulation) run(opts analyze.SimulateOptions) error {
 }
 
 // writeResult shows the warnings of a simulation and writes its result. It then returns an error with the code
-// exitInterrupted if the user stopped the simulation, or exitUndecided if the precision of --until was not reached.
+// exit.CodeInterrupted if the user stopped the simulation, or exit.CodeUndecided if the precision of --until was not
+// reached.
 func (s *simulation) writeResult(found *analyze.Simulated) error {
 	s.ShowDiagnostics(found.Notes, model.Warning)
 	r := present.Simulated(s.analyzer, found)
@@ -236,122 +234,4 @@ func (s *simulation) writeResult(found *analyze.Simulated) error {
 			"The results are less precise than requested: %s.", r.Simulation.Unfinished)
 	}
 	return nil
-}
-
-// runWithCheckpoints is like run, but starts from the checkpoint of --resume, if any, and saves checkpoints as it goes.
-// If the last checkpoint cannot be saved, it still writes the result, but then returns an error.
-func (s *simulation) runWithCheckpoints() error {
-	opts := s.options(s.analyzer.System)
-	r := s.record() // the model and the flags, as a checkpoint stores them
-	var err error
-	opts.Resume, err = s.stateToResume(r)
-	if err != nil {
-		return err
-	}
-	saver := &checkpointSaver{simulation: s, file: cmp.Or(s.checkpoint, s.resume), checkpoint: r}
-	opts.Save = saver.save
-	if err := s.run(opts); err != nil {
-		return err
-	}
-	if saver.lastFailed {
-		return &exit.Error{Code: exit.CodeInvalid} // The error has been shown.
-	}
-	return nil
-}
-
-// A checkpointSaver writes the checkpoints of one simulation to a file.
-type checkpointSaver struct {
-	simulation *simulation
-	file       string
-	checkpoint *record // the model and the flags; save adds the state
-	lastFailed bool    // the latest checkpoint could not be saved
-}
-
-// save replaces the file with a checkpoint of the simulator's state. Of several failures in a row, it shows only the
-// first.
-func (c *checkpointSaver) save(state []byte) {
-	c.checkpoint.State = state
-	c.simulation.Writing.Lock() // makes a timeout wait until the write is complete
-	defer c.simulation.Writing.Unlock()
-	// A checkpoint is complete even after a stop, so it always replaces the previous one.
-	to := cli.Destination{File: c.file, Updates: c.simulation.resume}
-	err := c.simulation.Save(to, c.checkpoint.Bytes())
-	if err != nil && !c.lastFailed {
-		c.simulation.showSaveError(c.file, err)
-	}
-	c.lastFailed = err != nil
-}
-
-// stateToResume returns the simulator's state from the checkpoint of --resume. It returns an error unless that
-// checkpoint describes the same simulation as current.
-//
-// The state is nil if the simulation must start from the beginning. That happens in three cases:
-//   - There is no --resume.
-//   - Another version of nines wrote the checkpoint.
-//   - --resume and --checkpoint name the same file, and it does not exist yet.
-func (s *simulation) stateToResume(current *record) ([]byte, error) {
-	if s.resume == "" {
-		return nil, nil
-	}
-	_, err := os.Stat(s.resume)
-	if errors.Is(err, os.ErrNotExist) && filepath.Clean(s.resume) == filepath.Clean(s.checkpoint) {
-		return nil, nil
-	}
-	saved, err := ReadRecord(s.resume)
-	if err != nil {
-		return nil, err
-	}
-	if saved.Shard > 0 {
-		return nil, exit.Usage("Combine part files with `nines merge`.",
-			"Cannot resume: %s is a part file from --shard, not a checkpoint.", s.resume)
-	}
-	if difference := saved.difference(current); difference != "" {
-		return nil, exit.Usage("Resume with the model and the flags that you started with.",
-			"The checkpoint %s and this command describe different simulations: %s.", s.resume, difference)
-	}
-	if saved.otherVersion {
-		fmt.Fprintf(s.Stderr, "The simulation starts over, because another version of nines wrote %s (%s).\n",
-			s.resume, safe.Text(saved.Version)) // Clean replaces control characters
-		return nil, nil
-	}
-	return saved.State, nil
-}
-
-// showSaveError tells the user that a checkpoint could not be saved to a file.
-func (s *simulation) showSaveError(file string, err error) {
-	problem := fmt.Sprintf("Cannot save the checkpoint %s: %v.", file, failure.WithoutPath(err))
-	consequence := "The previous checkpoint is intact."
-	if _, err := os.Stat(file); err != nil {
-		consequence = "Nothing has been saved yet."
-	}
-	excerpt.Failure(s.Stderr, problem, consequence+" The simulation continues.", s.Style(s.Stderr))
-}
-
-// defaultStoryRuns is the number of runs from which `--story worst` chooses without --runs.
-const defaultStoryRuns = 1000
-
-// writeTimeline writes the events of one run: as CSV to the file of --trace, and to the output if --story is set. The
-// run is the first one or, with `--story worst`, the worst of --runs runs (defaultStoryRuns without that flag).
-func (s *simulation) writeTimeline() error {
-	opts := s.options(s.analyzer.System)
-	// Story returns the worst of opts.Runs runs. To get the first run, simulate only one.
-	if s.story.Value == StoryWorst {
-		opts.Runs = cmp.Or(opts.Runs, defaultStoryRuns)
-	} else {
-		opts.Runs = 1
-	}
-	story, err := s.analyzer.WorstRun(s.Ctx, opts)
-	if err != nil {
-		return err
-	}
-	r := events.NewStory(s.analyzer.Name(), s.analyzer.System.Title, s.seed, story)
-	if s.trace != "" {
-		if err := s.PublishAll([]cli.Output{{Format: "csv", File: s.trace}}, r); err != nil {
-			return err
-		}
-	}
-	if s.story.Value == "" {
-		return nil
-	}
-	return s.Publish(r, &s.OutputFlags)
 }

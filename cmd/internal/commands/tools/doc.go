@@ -1,2 +1,2 @@
-// Package tools has the commands fmt, lsp, nines and version.
+// Package tools has the utilities: fmt and lsp for editing models, the converter nines, and version.
 package tools

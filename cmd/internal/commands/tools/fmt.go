@@ -9,9 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/disk"
 	"nines/cmd/internal/cli/exit"
-	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/input/load"
 	"nines/dsl"
 	"nines/model"
@@ -34,12 +32,13 @@ searched for *.nines files, and files loaded with "use" are included too.`,
 		Example: `  nines fmt shop.nines
   nines fmt -w .
   nines fmt --check --diff models`,
-		Args: flagtype.OneOrMoreArguments("files or folders", flagtype.DefaultHint),
+		Args: cli.OneOrMoreArguments("files or folders", cli.DefaultHint),
 	}
 	c.Flags().BoolVar(&f.check, "check", false, "list unformatted files, and exit with 1 if there are any")
 	c.Flags().BoolVar(&f.diff, "diff", false, "show the changes as a diff")
 	c.Flags().BoolVarP(&f.write, "write", "w", false, "update the files in place")
 	c.RunE = func(_ *cobra.Command, args []string) error { return formatAll(p, args, f) }
+	p.AllowDefaultModel(c, cli.DefaultModel{})
 	return c
 }
 
@@ -62,7 +61,7 @@ func formatAll(p *cli.Program, args []string, f fmtFlags) error {
 		return exit.Usage("Name one file, or add --write, --check or --diff.",
 			"`nines fmt` can print only one model, but found %d.", len(files))
 	}
-	worstCode := exit.OK
+	worstCode := exit.CodeOK
 	for i := 0; i < len(files); i++ { // The loop appends the files that `use` statements refer to.
 		file := files[i]
 		source, err := p.Files.Read(file)
@@ -78,7 +77,7 @@ func formatAll(p *cli.Program, args []string, f fmtFlags) error {
 		}
 		worstCode = max(worstCode, code)
 	}
-	if worstCode != exit.OK {
+	if worstCode != exit.CodeOK {
 		return &exit.Error{Code: worstCode}
 	}
 	return nil
@@ -97,8 +96,8 @@ func appendUsedFiles(p *cli.Program, files []string, file string, source []byte)
 }
 
 // formatFile formats the source of one file and, as f asks, prints the result, prints a diff, lists the file as
-// unformatted, or saves it. The exit code is exitInvalid if the source has errors, exitUnmet if --check finds it
-// unformatted, and otherwise exitOK. It returns an error if the file cannot be saved.
+// unformatted, or saves it. The exit code is exit.CodeInvalid if the source has errors, exit.CodeUnmet if --check finds
+// it unformatted, and otherwise exit.CodeOK. It returns an error if the file cannot be saved.
 func formatFile(p *cli.Program, file string, source []byte, f fmtFlags) (code int, err error) {
 	formatted, diagnostics := dsl.Format(file, source)
 	failed := load.HasError(diagnostics)
@@ -117,11 +116,11 @@ func formatFile(p *cli.Program, file string, source []byte, f fmtFlags) (code in
 		p.Stdout.Write(patch)
 	}
 	switch {
-	case f.write && file == disk.Stdio:
-		return exit.OK, exit.Usage("Leave out --write to print the formatted model.",
+	case f.write && file == cli.Stdio:
+		return exit.CodeOK, exit.Usage("Leave out --write to print the formatted model.",
 			"--write cannot update standard input.")
 	case f.write && changed:
-		return exit.OK, p.Edit(file, formatted)
+		return exit.CodeOK, p.Edit(file, formatted)
 	case f.check && changed:
 		if !f.diff {
 			fmt.Fprintln(p.Stdout, file)
@@ -130,5 +129,5 @@ func formatFile(p *cli.Program, file string, source []byte, f fmtFlags) (code in
 	case f.printsModel():
 		p.Stdout.Write(formatted)
 	}
-	return exit.OK, nil
+	return exit.CodeOK, nil
 }

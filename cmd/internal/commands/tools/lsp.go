@@ -8,7 +8,6 @@ import (
 
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/exit"
-	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/editor/lsp"
 	"nines/cmd/internal/input/load"
 	"nines/dsl"
@@ -26,12 +25,13 @@ You do not run this command yourself. Configure your editor to start
 "nines lsp" for *.nines files. It uses the Language Server Protocol on standard
 input and output. Setup instructions for common editors are in the nines
 repository, in docs/how-to/editor.md.`,
-		Args: flagtype.NoArguments,
+		Args: cli.NoArguments,
 		RunE: func(*cobra.Command, []string) error {
 			debug.SetMemoryLimit(languageServerMemory)
 			err := lsp.Serve(p.Stdin, p.Stdout, newFileOpener)
 			if errors.Is(err, lsp.ErrNoShutdown) {
-				return &exit.Error{Code: exit.CodeUnmet} // the protocol asks for exit code 1 after an exit without a shutdown
+				// The protocol asks for exit code 1 after an exit without a shutdown.
+				return &exit.Error{Code: exit.CodeUnmet}
 			}
 			return err
 		},

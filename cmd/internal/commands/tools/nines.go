@@ -26,9 +26,10 @@ VALUE is a percentage, a number of nines, or a downtime per period, such as
   nines nines 3.5 nines
   nines nines 20m/mo
   nines nines 43m/30d`,
-		Args: flagtype.OneOrMoreArguments("a value to convert", cli.NinesHint),
+		Args:    cli.OneOrMoreArguments("a value to convert", flagtype.AvailabilityHint),
+		PreRunE: p.PlanOutput,
 		RunE: func(_ *cobra.Command, args []string) error {
-			a, err := cli.ParseAvailability(strings.Join(args, " "))
+			a, err := flagtype.ParseAvailability(strings.Join(args, " "))
 			if err != nil {
 				return err
 			}

@@ -8,7 +8,6 @@ import (
 
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/build"
-	"nines/cmd/internal/cli/flagtype"
 )
 
 // VersionCommand defines `nines version`.
@@ -16,9 +15,10 @@ func VersionCommand(p *cli.Program) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "Print the version",
-		Args:  flagtype.NoArguments,
+		Args:  cli.NoArguments,
 		Run: func(*cobra.Command, []string) {
-			fmt.Fprintf(p.Stdout, "nines %s\n%s %s/%s\n", build.Version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+			fmt.Fprintf(p.Stdout, "nines %s\n%s %s/%s\n",
+				build.Version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 		},
 	}
 }

@@ -176,3 +176,20 @@ func pathWithin(folder, path string) (string, bool) {
 	relative, err := filepath.Rel(folder, path)
 	return filepath.ToSlash(relative), err == nil && filepath.IsLocal(relative)
 }
+
+// ModelsInFolder returns the model files in the current folder, sorted by name. It skips hidden files, such as the
+// lock files of editors, and does not search subfolders.
+func ModelsInFolder() []string {
+	entries, _ := os.ReadDir(".") // A folder that cannot be listed has no default model.
+	var files []string
+	for _, entry := range entries {
+		name := entry.Name()
+		if strings.HasPrefix(name, ".") || !strings.EqualFold(filepath.Ext(name), Extension) {
+			continue
+		}
+		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
+			files = append(files, name)
+		}
+	}
+	return files
+}

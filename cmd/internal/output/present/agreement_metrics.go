@@ -21,7 +21,12 @@ func AgreementWithMetrics(
 	}
 	hasGuesses := false
 	for _, s := range services {
-		row := listings.MeasuredRow{Name: s.Name, Decisive: isEntry(s.Name), Outages: len(s.Outages), Downtime: s.Downtime()}
+		row := listings.MeasuredRow{
+			Name:     s.Name,
+			Decisive: isEntry(s.Name),
+			Outages:  len(s.Outages),
+			Downtime: s.Downtime(),
+		}
 		if s.Minutes > 0 {
 			row.Observed = new(min(s.Unavailability, 1))
 		}

@@ -1,3 +1,6 @@
+// Package flagtype parses the values of flags, such as durations, probabilities and choices of words.
+//
+// When a Set method rejects a value, package help prints its error after a sentence that names the flag and the value.
 package flagtype
 
 import (
@@ -8,19 +11,14 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"nines/cmd/internal/analyze/gate"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/dsl"
 	"nines/model"
 )
-
-// This file has the types of flag values. When a Set method rejects a value, flagFailure prints its error
-// after a sentence that names the flag and the value.
 
 // A Choice is a flag whose value is one of a list of words.
 type Choice struct {
@@ -60,7 +58,7 @@ func (l *WordList) String() string { return strings.Join(l.Chosen, ",") }
 func (l *WordList) Type() string { return "words" }
 
 // Set adds the comma-separated words in s to the chosen words, without duplicates. It returns an error if a word is
-// neither one of l.options nor l.oldWord.
+// neither one of l.Options nor l.OldWord.
 func (l *WordList) Set(s string) error {
 	for _, word := range strings.Split(s, ",") {
 		isOldWord := l.OldWord != "" && word == l.OldWord
@@ -71,18 +69,6 @@ func (l *WordList) Set(s string) error {
 	}
 	l.Chosen = lists.Unique(l.Chosen)
 	return nil
-}
-
-// OldAvailability is the name that the measure availability had in version 1 of the results.
-const OldAvailability = "served"
-
-// MeasureNames returns the names of all measures that the result of a service can have.
-func MeasureNames() []string {
-	var names []string
-	for _, m := range gate.Measures() {
-		names = append(names, string(m))
-	}
-	return names
 }
 
 // A Duration is a flag whose value is a time above zero. It is zero if the flag is not set.
@@ -215,9 +201,9 @@ func (a Assignments) Set(s string) error {
 	return nil
 }
 
-// FlagValues returns the values of the named flag as text, or its default. A repeatable flag gives one element for
+// Values returns the values of the named flag as text, or its default. A repeatable flag gives one element for
 // each value. Any other flag gives one element, or nil if its text is empty.
-func FlagValues(flags *pflag.FlagSet, name string) []string {
+func Values(flags *pflag.FlagSet, name string) []string {
 	value := flags.Lookup(name).Value
 	if list, ok := value.(interface{ GetSlice() []string }); ok {
 		return list.GetSlice()
@@ -226,17 +212,4 @@ func FlagValues(flags *pflag.FlagSet, name string) []string {
 		return nil
 	}
 	return []string{value.String()}
-}
-
-// RejectNegativeFlags returns an error if an integer flag of c is negative.
-func RejectNegativeFlags(c *cobra.Command) error {
-	var err error
-	c.Flags().Visit(func(f *pflag.Flag) {
-		// GetInt fails for flags of other types.
-		if n, typeErr := c.Flags().GetInt(f.Name); typeErr == nil && n < 0 {
-			err = exit.Usage("Use a positive number, or leave out the flag for the default.",
-				"--%s cannot be negative.", f.Name)
-		}
-	})
-	return err
 }

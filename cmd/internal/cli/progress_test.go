@@ -10,43 +10,8 @@ import (
 	"time"
 
 	"nines/cmd/internal/analyze"
-	"nines/cmd/internal/cli/disk"
 	"nines/montecarlo"
 )
-
-// TestColor checks whether useColor turns color on, with and without a terminal, for combinations of NO_COLOR,
-// CLICOLOR, CLICOLOR_FORCE and TERM.
-func TestColor(t *testing.T) {
-	tests := []struct {
-		env      string
-		terminal bool
-		want     bool
-	}{
-		{"", true, true},
-		{"", false, false},
-		{"NO_COLOR=1", true, false},
-		{"NO_COLOR=1 CLICOLOR_FORCE=1", true, false},
-		{"CLICOLOR_FORCE=1", false, true},
-		{"CLICOLOR_FORCE=0", false, false},
-		{"CLICOLOR=0", true, false},
-		{"TERM=dumb COLORTERM=truecolor", true, false},
-		{"TERM=dumb CLICOLOR_FORCE=1", true, true},
-		{"TERM=xterm-256color COLORTERM=truecolor", true, true},
-	}
-	for _, test := range tests {
-		env := func(name string) string {
-			for _, pair := range strings.Fields(test.env) {
-				if value, ok := strings.CutPrefix(pair, name+"="); ok {
-					return value
-				}
-			}
-			return ""
-		}
-		if got := useColor(test.terminal, env); got != test.want {
-			t.Errorf("%s, terminal %v: got %v", test.env, test.terminal, got)
-		}
-	}
-}
 
 // TestDescribe compares the progress line of a simulation with the expected runs, speed, precision and time left. It
 // covers several stopping rules, the JSON form, a resumed simulation and the start.
@@ -153,7 +118,7 @@ func TestHeadlineInProgress(t *testing.T) {
 	const text = "service api { fails every 99h repair 1h }\nservice web { optional api  fails every 1y repair 1h }\nslo api 99.9%"
 	var out strings.Builder
 	p := NewProgram(strings.NewReader(text), &out, &out)
-	a, err := p.Load([]string{disk.Stdio}, &ModelFlags{})
+	a, err := p.Load([]string{Stdio}, &ModelFlags{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,7 +183,7 @@ require api.availability >= 99.9%`
 		}, withVerdicts},
 	} {
 		p := NewProgram(strings.NewReader(text), io.Discard, io.Discard)
-		a, err := p.Load([]string{disk.Stdio}, &ModelFlags{})
+		a, err := p.Load([]string{Stdio}, &ModelFlags{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -22,9 +22,9 @@ func TestFault(t *testing.T) {
 		"worker":  func(p *Program) error { return p.AnalysisOptions(&ModelFlags{}).Parallel(p.Ctx, 3, work) },
 	} {
 		p := NewProgram(strings.NewReader(""), io.Discard, io.Discard)
-		f := p.AsExitError(p.RunGuarded(func() error { return run(p) }))
+		f := p.AsExitError(p.runGuarded(func() error { return run(p) }))
 		if f.Code != exit.CodeBug || !strings.Contains(f.Error(), "index out of range") ||
-			!strings.Contains(f.Error(), "cli/bounds_test.go:") {
+			!strings.Contains(f.Error(), "cli/run_limits_test.go:") {
 			t.Errorf("%s: exit %d, %v", name, f.Code, f)
 		}
 	}
@@ -33,13 +33,13 @@ func TestFault(t *testing.T) {
 // TestOverdue checks that a timeout abandons work that ignores its context, but waits for a file that is being written.
 func TestOverdue(t *testing.T) {
 	p := NewProgram(strings.NewReader(""), io.Discard, io.Discard)
-	p.Timeout = flagtype.Duration{0.01, "10ms"}
-	p.StartLimits()
-	defer p.ReleaseContext()
+	p.Timeout = flagtype.Duration{Seconds: 0.01, Text: "10ms"}
+	p.startLimits()
+	defer p.releaseContext()
 	written := false
 	p.Writing.Lock()
 	time.AfterFunc(gracePeriod+100*time.Millisecond, func() { written = true; p.Writing.Unlock() })
-	err := p.RunGuarded(func() error { select {} })
+	err := p.runGuarded(func() error { select {} })
 	var f *exit.Error
 	if !errors.As(err, &f) || f.Code != exit.CodeUndecided || f.Error() != "Timed out after 10ms." || !written {
 		t.Errorf("%v, written %v", err, written)

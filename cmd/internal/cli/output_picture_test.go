@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -39,7 +40,7 @@ func TestPictureOnTerminal(t *testing.T) {
 		}
 		f.SetDefaultName(c, test.model, "budget")
 		var stdout, stderr bytes.Buffer
-		p := NewProgram(nil, &StandardOutput{Writer: &stdout}, &stderr)
+		p := NewProgram(nil, &stdout, &stderr)
 		err := p.writePicture([]byte(test.picture), f, test.terminal)
 		switch {
 		case test.refused:
@@ -61,5 +62,17 @@ func TestPictureOnTerminal(t *testing.T) {
 	}
 	if first, _ := os.ReadFile("shop-budget.svg"); string(first) != svg {
 		t.Errorf("the first file was replaced by %q", first)
+	}
+}
+
+// TestSizeLimits checks that --size accepts a side at its limit, and refuses the next one.
+func TestSizeLimits(t *testing.T) {
+	for last, refused := range map[string]string{"100x500": "99x500", "500x4000": "500x4001"} {
+		if err := new(pictureSize).Set(last); err != nil {
+			t.Errorf("%s is refused: %v", last, err)
+		}
+		if err := new(pictureSize).Set(refused); !strings.Contains(fmt.Sprint(err), "from 100 to 4000") {
+			t.Errorf("%s: got %v", refused, err)
+		}
 	}
 }

@@ -13,12 +13,12 @@ import (
 	"nines/cmd/internal/words/failure"
 )
 
-// foreignFormats holds the formats that import or export accepts, by name.
-type foreignFormats map[string]*load.Format
+// ForeignFormats holds the formats that import or export accepts, by name.
+type ForeignFormats map[string]*load.Format
 
 // ImportFormats returns all formats other than the nines language.
-func ImportFormats() foreignFormats {
-	all := foreignFormats{}
+func ImportFormats() ForeignFormats {
+	all := ForeignFormats{}
 	for _, format := range load.Foreign {
 		all[format.Name] = format
 	}
@@ -26,7 +26,7 @@ func ImportFormats() foreignFormats {
 }
 
 // Help lists the formats for the help text, sorted by name. Each starts a new line with its name and description.
-func (all foreignFormats) Help() string {
+func (all ForeignFormats) Help() string {
 	const nameWidth = 10
 	indent := strings.Repeat(" ", len("  ")+nameWidth+len(" ")) // up to the column in which a description starts
 	var list strings.Builder
@@ -38,7 +38,7 @@ func (all foreignFormats) Help() string {
 }
 
 // Arguments returns a usage error unless args is the name of one of the formats followed by at least one file.
-func (all foreignFormats) Arguments(c *cobra.Command, args []string) error {
+func (all ForeignFormats) Arguments(c *cobra.Command, args []string) error {
 	names := slices.Sorted(maps.Keys(all))
 	switch {
 	case len(args) == 0:
@@ -56,18 +56,9 @@ func (all foreignFormats) Arguments(c *cobra.Command, args []string) error {
 }
 
 // Complete offers the shell the names of the formats for the first argument, and files for the others.
-func (all foreignFormats) Complete(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+func (all ForeignFormats) Complete(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
 	if len(args) > 0 {
 		return CompleteFile(c, args, typed)
 	}
 	return slices.Sorted(maps.Keys(all)), cobra.ShellCompDirectiveNoFileComp
-}
-
-// CompleteFile tells the shell to offer only files with the extension of a model format. It ignores its arguments.
-func CompleteFile(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	var extensions []string
-	for _, extension := range load.Extensions() {
-		extensions = append(extensions, strings.TrimPrefix(extension, "."))
-	}
-	return extensions, cobra.ShellCompDirectiveFilterFileExt
 }

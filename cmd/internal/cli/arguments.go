@@ -1,9 +1,10 @@
-package flagtype
+package cli
 
 import (
 	"cmp"
 	"fmt"
 	"math"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -30,7 +31,7 @@ const DefaultHint = ""
 
 // arguments returns a validator for the number of arguments, which must be in the range [least, most]. Its error
 // message describes them with the text what, such as "one model file". hint is the action that the error suggests, or
-// defaultHint.
+// DefaultHint.
 func arguments(least, most int, what, hint string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if least <= len(args) && len(args) <= most {
@@ -66,3 +67,12 @@ func OneModel(c *cobra.Command, args []string) error {
 
 // SomeModels accepts one or more model files.
 var SomeModels = OneOrMoreArguments("a model file", DefaultHint)
+
+// CompleteFile tells the shell to offer only files with the extension of a model format. It ignores its arguments.
+func CompleteFile(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	var extensions []string
+	for _, extension := range load.Extensions() {
+		extensions = append(extensions, strings.TrimPrefix(extension, "."))
+	}
+	return extensions, cobra.ShellCompDirectiveFilterFileExt
+}

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -55,6 +56,38 @@ func TestVaryRefuses(t *testing.T) {
 		var v sweptParams
 		if err := v.Set(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", text, err, want)
+		}
+	}
+}
+
+// TestVaryLimits checks that the dimensions of a sweep accept a value at their limit, and refuse the next one.
+func TestVaryLimits(t *testing.T) {
+	vary := func(lists ...string) error {
+		f := &sweepFlags{}
+		for _, list := range lists {
+			if err := f.varied.Set(list); err != nil {
+				return err
+			}
+		}
+		return f.check()
+	}
+	params := func(n int) error { return vary([]string{"a=1,2", "b=1,2", "c=1,2"}[:n]...) }
+	values := func(n int) error { return vary(fmt.Sprint("a=1s..1h:", n)) }
+	points := func(n int) error { return vary("a=1s..1h:100", fmt.Sprint("b=1s..1h:", n)) }
+	for _, test := range []struct {
+		try           func(n int) error
+		last, refused int
+		want          string
+	}{
+		{try: params, last: 2, refused: 3, want: "At most 2 params"},
+		{try: values, last: 1000, refused: 1001, want: "1000"},
+		{try: points, last: 100, refused: 101, want: "the limit is 10000"},
+	} {
+		if err := test.try(test.last); err != nil {
+			t.Errorf("%d is refused: %v", test.last, err)
+		}
+		if err := test.try(test.refused); !strings.Contains(fmt.Sprint(err), test.want) {
+			t.Errorf("%d: got %v, want %q", test.refused, err, test.want)
 		}
 	}
 }

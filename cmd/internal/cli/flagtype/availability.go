@@ -1,4 +1,4 @@
-package cli
+package flagtype
 
 import (
 	"strings"
@@ -8,7 +8,8 @@ import (
 	"nines/model"
 )
 
-const NinesHint = "Write a value such as `99.95%`, `3.5 nines`, `20m/mo` or `43m/30d`."
+// AvailabilityHint shows the forms that ParseAvailability accepts.
+const AvailabilityHint = "Write a value such as `99.95%`, `3.5 nines`, `20m/mo` or `43m/30d`."
 
 // ParseAvailability reads a probability, a number of nines, a percentage, or a downtime per period. A percentage may
 // leave out the % sign if it is at least 50. A lower number could also mean nines, so it is an error.
@@ -23,7 +24,7 @@ func ParseAvailability(text string) (model.Prob, error) {
 	asPercentage, err := dsl.Probability(text + "%")
 	switch {
 	case err != nil:
-		return p, exit.Usage(NinesHint, "`%s` is not an availability between 0%% and 100%%.", text)
+		return p, exit.Usage(AvailabilityHint, "`%s` is not an availability between 0%% and 100%%.", text)
 	case asPercentage.P < 0.5:
 		return p, exit.Usage("Write `"+text+"%` or `"+text+" nines`.", "`%s` is ambiguous without a unit.", text)
 	}
@@ -41,11 +42,11 @@ func parseDowntimePerPeriod(text string) (model.Prob, error) {
 	downtime, downtimeErr := dsl.Duration(strings.TrimSpace(downtimeText))
 	period, periodErr := dsl.Duration(periodText)
 	if downtimeErr != nil || periodErr != nil {
-		return model.Prob{}, exit.Usage(NinesHint,
+		return model.Prob{}, exit.Usage(AvailabilityHint,
 			"`%s` is not a downtime per period. Both sides need a time unit.", text)
 	}
 	if fits := period > 0 && downtime <= period; !fits {
-		return model.Prob{}, exit.Usage(NinesHint, "The downtime in `%s` does not fit in its period.", text)
+		return model.Prob{}, exit.Usage(AvailabilityHint, "The downtime in `%s` does not fit in its period.", text)
 	}
 	return model.ProbOf(downtime / period).Not(), nil // 1 minus the share of downtime
 }

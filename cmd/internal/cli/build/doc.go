@@ -1,2 +1,0 @@
-// Package build identifies this version of nines.
-package build

@@ -1,2 +1,0 @@
-// Package disk replaces files safely. Commands write through package cli, which decides whether they may.
-package disk

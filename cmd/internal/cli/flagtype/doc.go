@@ -1,2 +1,0 @@
-// Package flagtype parses the values of flags, and counts arguments.
-package flagtype

@@ -1,0 +1,82 @@
+package cli
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/words/quantity"
+	"nines/model"
+)
+
+// A progressObserver shows the progress of an analysis on the progress line. It implements analyze.Observer.
+type progressObserver struct{ p *Program }
+
+// Begin shows a new activity.
+func (o progressObserver) Begin(activity string) { o.p.ShowProgress(activity) }
+
+// Answered shows how many results are done, unless there is only one in all.
+func (o progressObserver) Answered(done, all int) {
+	if all > 1 {
+		o.p.ShowCount(fmt.Sprintf("%d of %d done", done, all))
+	}
+}
+
+// Decided adds the verdicts to the early answer, if the progress line shows one.
+func (o progressObserver) Decided(verdicts []model.Verdict) {
+	early := o.p.early.Load()
+	if early == nil || len(verdicts) == 0 {
+		return
+	}
+	var tally verdict.Tally
+	for _, v := range verdicts {
+		var row verdict.Row
+		row.Status = v.Status
+		tally.Add(row)
+	}
+	text := layout.StatusSymbol(tally.Status()) + " " + tally.String()
+	early.verdicts.Store(&text)
+}
+
+// Tried shows how many combinations of changes the search for a plan has tried, and how much work may be left.
+// used is the share of the work limit that has been spent.
+func (o progressObserver) Tried(combinations int, used float64) {
+	o.p.ShowCount(fmt.Sprintf("%d tried, up to %.0f %% left", combinations, 100*max(0, 1-used)))
+}
+
+// RatedFixes shows how many of the fixes for a service or system have been evaluated, as in "3 of 8 fixes for shop".
+func (o progressObserver) RatedFixes(target string, done, all int) {
+	o.p.ShowCount(fmt.Sprintf("%d of %d fixes for %s", done, all, target))
+}
+
+// BeginSimulation returns the callback that shows the progress of a simulation on the terminal. The simulation stops
+// at the precision until or after the time limit.
+func (o progressObserver) BeginSimulation(until float64, limit time.Duration) func(analyze.SimulationProgress) {
+	show := o.p.SimulationProgress(ProgressAuto, StoppingRule{Until: until, Time: limit})
+	return func(now analyze.SimulationProgress) {
+		// A command runs many short simulations. Their runs and their time left say nothing about the whole.
+		if now.Elapsed >= 3*progressDelay {
+			show(now)
+		}
+	}
+}
+
+// BeginBatch shows the progress of a batch with the given number of evaluations. Calling finished shows how many are
+// done and estimates the time left. After end, the line returns to the earlier activity, or is erased if there was none.
+func (o progressObserver) BeginBatch(all int) (finished func(done int), end func()) {
+	line, started := o.p.openProgressLine("evaluating")
+	batchStart := time.Now()
+	finished = func(done int) {
+		secondsEach := time.Since(batchStart).Seconds() / float64(done)
+		secondsLeft := secondsEach * float64(all-done)
+		left := quantity.Duration(math.Floor(secondsLeft + 1)) // rounded up, and never 0
+		line.showDetail(fmt.Sprintf("%d of %d evaluations done, %s left", done, all, left))
+	}
+	if started {
+		return finished, line.end
+	}
+	return finished, func() {}
+}

@@ -1,0 +1,112 @@
+package ingest
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/cmd/internal/analyze/replay"
+	"nines/cmd/internal/cli"
+	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/output/present"
+	"nines/cmd/internal/words/safe"
+	"nines/model"
+	"nines/model/history"
+)
+
+// readReplayTables reads the faults, the period and the observations into f.options. It returns the warnings and notes
+// about the files, or an error if one of them is invalid.
+func readReplayTables(p *cli.Program, faultsFile string, sys *model.System, f *replayFlags) ([]model.Diagnostic, error) {
+	o := &f.options
+	o.Renames = f.renames
+	reading := f.reading()
+	reading.Units = replay.Units(sys, f.renames)
+	text, err := p.Files.ReadTable(faultsFile)
+	if err != nil {
+		return nil, err
+	}
+	var faultNotes []model.Diagnostic
+	o.Faults, faultNotes = history.Read(faultsFile, text, reading)
+	if o.Faults == nil {
+		return nil, p.RejectFiles([]string{faultsFile}, faultNotes...)
+	}
+	var fromErr, toErr error
+	o.From, fromErr = periodBound(o.Faults, "--from", f.from)
+	o.To, toErr = periodBound(o.Faults, "--to", f.to)
+	if err := cmp.Or(fromErr, toErr); err != nil {
+		return faultNotes, err
+	}
+	if f.observed == "" {
+		return faultNotes, nil
+	}
+	reading.Columns = nil // --column describes the log
+	observedNotes, err := readObservedFile(p, faultsFile, reading, f)
+	if err != nil {
+		return nil, err
+	}
+	return append(faultNotes, observedNotes...), nil
+}
+
+// reviewTables returns how the tables of a replay were read, and the reasons to doubt that.
+func (f *replayFlags) reviewTables(r *replay.Result) (remarks []string, doubts []model.Diagnostic) {
+	o := &f.options
+	if o.Monitored != nil {
+		return nil, nil
+	}
+	to := r.From.Add(cli.SecondsToDuration(r.Length))
+	review := func(log *history.History) {
+		doubts = slices.Concat(doubts, log.Doubts(r.From, to), present.LogGaps(log, r.From, to))
+	}
+	review(o.Faults)
+	remarks = present.LogColumns(o.Faults)
+	if o.Outages != nil {
+		review(o.Outages)
+		for _, remark := range present.LogColumns(o.Outages) {
+			remarks = append(remarks, safe.Text(f.observed)+": "+remark)
+		}
+	}
+	return remarks, doubts
+}
+
+// readObservedFile reads the file of --observed into f.options, which must already hold the faults from faultsFile. It
+// returns the warnings and notes about the file. It returns an error if the file is invalid, or if it has dates while
+// the faults have plain seconds.
+func readObservedFile(
+	p *cli.Program, faultsFile string, reading history.Reading, f *replayFlags,
+) ([]model.Diagnostic, error) {
+	text, err := p.Files.ReadTable(f.observed)
+	if err != nil {
+		return nil, err
+	}
+	// If the faults have plain seconds instead of dates, read a number such as 45000 as seconds here too, and not as a
+	// spreadsheet's date.
+	likeFaults := reading
+	if faultsHaveSeconds := f.options.Faults.Relative; faultsHaveSeconds {
+		likeFaults.Dates = history.Seconds
+	}
+	notes, ok := f.readObservations(text, likeFaults)
+	if ok {
+		return notes, nil
+	}
+	// The file is invalid. If it was read as seconds only because of the faults, it may be valid with dates. That
+	// mismatch gets its own message.
+	if forcedSeconds := likeFaults.Dates != reading.Dates; forcedSeconds {
+		if _, hasDates := f.readObservations(text, reading); hasDates {
+			return nil, exit.Usage("Give the times of both files in the same way.",
+				"The files cannot be compared: %s has plain seconds, but %s has dates.", faultsFile, f.observed)
+		}
+	}
+	return nil, p.RejectFiles([]string{f.observed}, notes...)
+}
+
+// readObservations parses the file of observations into f.options.Series if it is a time series, and otherwise into
+// f.options.Outages. It returns the diagnostics about the file, and whether the file is valid.
+func (f *replayFlags) readObservations(text []byte, reading history.Reading) (notes []model.Diagnostic, ok bool) {
+	o := &f.options
+	if history.IsSeries(text) {
+		o.Series, notes = history.ReadSeries(f.observed, text, reading)
+		return notes, o.Series != nil
+	}
+	reading.Component = "observed" // a list of outages needs no component column
+	o.Outages, notes = history.Read(f.observed, text, reading)
+	return notes, o.Outages != nil
+}

@@ -1,2 +1,0 @@
-// Package simulate has the commands simulate and merge.
-package simulate
