@@ -29,7 +29,7 @@ type builder struct {
 
 // newBuilder returns a builder for src, with an empty system.
 func newBuilder(src *Source, opts Options) *builder {
-	names := symbols.NewScope(src.main)
+	names := symbols.NewScope(&src.main)
 	values := eval.New(names, asOpener(opts.Open), opts.fixer(), opts.Quantiles)
 	sys := &model.System{Mission: model.Year}
 	traffic := lower.NewTraffic()

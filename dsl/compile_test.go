@@ -1,6 +1,10 @@
 package dsl
 
-import "testing"
+import (
+	"testing"
+
+	"nines/model"
+)
 
 // The limit on parts is decided from both sides without creating any.
 func TestPartsAreCountedFirst(t *testing.T) {
@@ -23,5 +27,15 @@ func TestPartsAreCountedFirst(t *testing.T) {
 		if b = newBuilder(src, Options{}); isRefused && (!b.compile(Options{}) || len(b.Sys.Parts) > 0 || !b.HasErrors()) {
 			t.Errorf("%s: %d parts were created, and errors are %v", text, len(b.Sys.Parts), b.HasErrors())
 		}
+	}
+}
+
+func TestZeroSourceHasNoFiles(t *testing.T) {
+	var src Source
+	if got := src.Statements("shop.nines"); got != nil {
+		t.Errorf("got the statements %v, want none", got)
+	}
+	if src.Ignores(model.Diagnostic{Code: "W141", Pos: model.Pos{File: "shop.nines", Line: 1}}) {
+		t.Error("a source without comments ignores a warning")
 	}
 }

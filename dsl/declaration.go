@@ -23,7 +23,7 @@ type Declaration struct {
 // loaded, the statements of each file that it uses follow, once for each file. The names from a used file get a
 // prefix: after `use "pay.nines" as pay`, its db is listed as "pay.db".
 func (src *Source) Declarations() []Declaration {
-	return prefixedDeclarations(src.main, "", map[string]bool{})
+	return prefixedDeclarations(&src.main, "", map[string]bool{})
 }
 
 // prefixedDeclarations returns the declarations of src and of the files that it uses, with prefix before their names.

@@ -54,7 +54,7 @@ func (src *Source) Index(open func(from, name string) (File, error)) *Index {
 		names:      map[*symbols.Symbol]*Name{},
 		mentions:   map[string][]mention{},
 	}
-	x.addFile(src.main, "")
+	x.addFile(&src.main, "")
 	for _, file := range x.files {
 		x.addReferences(file, file.Source.File.Statements)
 	}
