@@ -127,7 +127,7 @@ func (x *Index) declare(s *symbols.Namespace, statements []syntax.Statement) {
 	}
 }
 
-// addUsedFile indexes the file that a `use` statement names, and stores its namespace in sym.contents. sym is the
+// addUsedFile indexes the file that a `use` statement names, and stores its namespace in sym.Contents. sym is the
 // symbol of the statement. addUsedFile does nothing if the file is not a .nines file or cannot be opened.
 func (x *Index) addUsedFile(sym *symbols.Symbol, use *syntax.Use) {
 	if !strings.HasSuffix(use.File.Value(), symbols.ModelExtension) {

@@ -21,20 +21,21 @@ import (
 // a zero value after one. Many take an argument named what, which is the subject of their error messages, such as
 // "`repair`" or "The array size".
 type Evaluator struct {
-	*symbols.Scope                         // looks up names in the namespace Here, and reports diagnostics
-	paramStack     []*symbols.Symbol       // the stack of params that are being evaluated
-	OpenFile       symbols.Opener          // Options.Open
-	fix            Fixer                   // Options.Fix
-	samples        map[samplesKey]dist.Law // the empirical distributions read so far; nil for an invalid file
+	*symbols.Scope // looks up names in the namespace Here, and reports diagnostics
 
-	literals map[string]units.Quantity // the values of the valid numbers so far, by their text
+	OpenFile  symbols.Opener     // dsl.Options.Open
+	fix       Fixer              // dsl.Options.Fix
+	quantiles map[string]float64 // dsl.Options.Quantiles: the quantile at which to evaluate each uncertain param
 
 	// Earlier evaluates the quantities of requirements that come from an earlier version. Otherwise it is nil.
 	Earlier func(q syntax.Quantity, in *symbols.Namespace) units.Quantity
 
-	quantiles        map[string]float64       // Options.Quantiles: the quantile at which to evaluate each uncertain param
 	InlineRangeNames map[*syntax.Guess]string // the names of the params generated for inline ranges
+	paramStack       []*symbols.Symbol        // the stack of params that are being evaluated
 	uncertainReads   int                      // counts reads of uncertain params, so that callers can detect them
+
+	literals map[string]units.Quantity // the values of the valid numbers so far, by their text
+	samples  map[samplesKey]dist.Law   // the empirical distributions read so far; nil for an invalid file
 }
 
 // New returns an Evaluator for the names in scope. The other arguments come from dsl.Options, and may be nil.
@@ -211,20 +212,6 @@ func (v *Evaluator) evalRounding(q *syntax.Call, args []units.Quantity) units.Qu
 		whole.Add(whole, big.NewInt(1))
 	}
 	return units.Quantity{Value: new(big.Rat).SetInt(whole)}
-}
-
-// rangeMedian returns the median of the uncertainty range from low to high; see rangeQuantile. It returns low if the
-// range is invalid, and leaves it to applyRange to report that.
-func rangeMedian(low, high units.Quantity) units.Quantity {
-	belowOne := high.Value.Cmp(big.NewRat(1, 1)) < 0
-	ordered := low.Dim == high.Dim && low.Value.Sign() > 0 && low.Value.Cmp(high.Value) < 0
-	reaches100Percent := low.WrittenAsShare && !belowOne
-	if !ordered || reaches100Percent {
-		return low
-	}
-	isProbability := low.Dim == units.NumberDim && belowOne
-	median := rangeQuantile(low.Value, high.Value, 0.5, isProbability)
-	return units.Quantity{Value: median, Dim: low.Dim, WrittenAsShare: low.WrittenAsShare}
 }
 
 // evalPer evaluates an amount per period, such as `3/y` or `1/30d`. If the word after the slash is a declared name, it

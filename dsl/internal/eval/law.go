@@ -71,11 +71,13 @@ var delayKeywords = []string{
 	"detect", "switch", "else", "elect", "rollback", "restore", "resync", "cold start", "travel", "for", "repair",
 }
 
-// isFixed reports whether Options.Fix selects the plain duration t. what is its keyword in backquotes.
+// isFixed reports whether dsl.Options.Fix selects the plain duration t. what is its keyword in backquotes.
 func (v *Evaluator) isFixed(t syntax.Time, what string) bool {
 	keyword := strings.Trim(what, "`")
-	if v.fix == nil || !slices.Contains(delayKeywords, keyword) ||
-		v.Eval(t).Dim != units.DurationDim { // not a repair rate
+	if v.fix == nil || !slices.Contains(delayKeywords, keyword) {
+		return false
+	}
+	if v.Eval(t).Dim != units.DurationDim { // a repair rate
 		return false
 	}
 	return v.fix(keyword, v.SourceOf(t), v.Pos(t.Extent()))

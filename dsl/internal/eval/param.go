@@ -108,7 +108,7 @@ func (v *Evaluator) evalInlineRange(q *syntax.Guess) units.Quantity {
 }
 
 // applyRange checks the uncertainty range of a param against its declared value, and stores the bounds. It returns
-// the quantile that Options.Quantiles requests for the param, or else value. After an error, it returns no value.
+// the quantile that dsl.Options.Quantiles requests for the param, or else value. After an error, it returns no value.
 func (v *Evaluator) applyRange(sym *symbols.Symbol, value units.Quantity) units.Quantity {
 	p := sym.Param
 	low, high := v.Eval(p.Bounds.Low), v.Eval(p.Bounds.High)
@@ -156,6 +156,20 @@ func (v *Evaluator) checkRange(sym *symbols.Symbol, value, low, high units.Quant
 	return false
 }
 
+// rangeMedian returns the median of the uncertainty range from low to high; see rangeQuantile. It returns low if the
+// range is invalid, and leaves it to applyRange to report that.
+func rangeMedian(low, high units.Quantity) units.Quantity {
+	belowOne := high.Value.Cmp(big.NewRat(1, 1)) < 0
+	ordered := low.Dim == high.Dim && low.Value.Sign() > 0 && low.Value.Cmp(high.Value) < 0
+	reaches100Percent := low.WrittenAsShare && !belowOne
+	if !ordered || reaches100Percent {
+		return low
+	}
+	isProbability := low.Dim == units.NumberDim && belowOne
+	median := rangeQuantile(low.Value, high.Value, 0.5, isProbability)
+	return units.Quantity{Value: median, Dim: low.Dim, WrittenAsShare: low.WrittenAsShare}
+}
+
 // rangeQuantile returns a quantile of the lognormal distribution whose 5th and 95th percentiles are low and high. share
 // selects the quantile, so 0.5 gives the median. If probability is true, the odds p/(1-p) are lognormal instead.
 func rangeQuantile(low, high *big.Rat, share float64, probability bool) *big.Rat {
@@ -199,7 +213,8 @@ func (v *Evaluator) EvalOverride(sym *symbols.Symbol, q syntax.Quantity, dim uni
 		value = value.AsNumber()
 	}
 	if value.Valid() && value.Dim != dim {
-		v.Report("E071", q.Extent(), "Param `%s` is %s, so it cannot be set to %s.", sym.Name.Text, dim, value.Describe()).
+		v.Report("E071", q.Extent(),
+			"Param `%s` is %s, so it cannot be set to %s.", sym.Name.Text, dim, value.Describe()).
 			Related(v.DeclaredAt(sym)).
 			Help("%s", dim.Hint())
 		return units.Quantity{}

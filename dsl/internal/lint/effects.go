@@ -54,7 +54,7 @@ func (ck *Checker) checkUnneededFailures() {
 	}
 	relevant := relevantParts(ck.Sys)
 	for sym, c := range symbols.DeclaredAs[*syntax.Component](ck.Scope) {
-		needed := anyIn(relevant, nodes.StartedParts(sym))
+		needed := anyIn(relevant, sym.AllParts())
 		var why diag.Reason
 		if !needed {
 			name := sym.Name.Text
@@ -85,7 +85,7 @@ func (ck *Checker) checkPermanentSoftFailures() {
 			continue
 		}
 		if time := cmp.Or[syntax.Quantity](failures[0].Every, failures[0].At); time != nil {
-			ck.UsedIf(anyIn(canCauseOutage(), nodes.StartedParts(sym)), time, diag.Reason{
+			ck.UsedIf(anyIn(canCauseOutage(), sym.AllParts()), time, diag.Reason{
 				Cause: fmt.Sprintf("`%s` is a soft dependency that is never repaired, "+
 					"and degraded time is calculated only for the long run", sym.Name.Text),
 				Help: fmt.Sprintf("Add a `repair` time. For its chance to last through the mission, "+
@@ -122,7 +122,7 @@ func (ck *Checker) checkDataLossEffects() {
 				continue
 			}
 			ck.MarkUsed(f.Loses)
-			ck.UsedIf(anyIn(holdsData, nodes.StartedParts(sym)), f.Loses, diag.Reason{
+			ck.UsedIf(anyIn(holdsData, sym.AllParts()), f.Loses, diag.Reason{
 				Cause: fmt.Sprintf("no `store` keeps its data in `%s`", sym.Name.Text),
 				Help: "To calculate durability, declare a store, such as " + ck.storeExamples(sym) + ". " +
 					"The time to copy the data back belongs in `repair`.",
@@ -169,7 +169,7 @@ func (ck *Checker) checkRunningEffects() {
 				continue
 			}
 			ck.MarkUsed(f.Running)
-			ck.UsedIf(anyIn(canBeIdle, nodes.StartedParts(sym)), f.Running, diag.Reason{
+			ck.UsedIf(anyIn(canBeIdle, sym.AllParts()), f.Running, diag.Reason{
 				Cause: fmt.Sprintf("`%s` is always running, because it is not a member of a `standby`", sym.Name.Text),
 				Help:  fmt.Sprintf("If it is a spare, declare `standby NAME { PRIMARY, %s }`.", sym.Name.Text),
 			})
@@ -327,7 +327,8 @@ func (ck *Checker) checkLatencyEffects() {
 	for _, sym := range ck.Symbols {
 		for _, c := range syntax.OfType[*syntax.AnswersIn](sym.Clauses()) {
 			reason := diag.Reason{
-				Cause: fmt.Sprintf("no caller of `%s` has a timeout, and no `answers within` needs its latency", sym.Name.Text),
+				Cause: fmt.Sprintf("no caller of `%s` has a timeout, and no `answers within` needs its latency",
+					sym.Name.Text),
 				Help:  fmt.Sprintf("Call it with a timeout, such as `calls %s timeout 500ms retry 1`.", sym.Name.Text),
 				Alias: diag.IgnoreAlias{Code: "W139", At: ck.Pos(c.Span)},
 			}

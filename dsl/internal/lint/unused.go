@@ -6,7 +6,6 @@ import (
 
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/inspect"
-	"nines/dsl/internal/nodes"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -33,7 +32,8 @@ func (ck *Checker) warnUnused() {
 					Help("Add `in %s` to the components that fail with it, or delete the domain.", name)
 				if outer := sym.Space.Owner; outer.IsDomainArray() {
 					d.Help("For one cluster in each `%s`, declare its service inside `%[1]s`, and add `in %s` to its replicas. "+
-						"For one cluster over all of them, add `in %s`.", outer.Name.Text, name, model.Unindexed(sym.FullName))
+						"For one cluster over all of them, add `in %s`.",
+						outer.Name.Text, name, model.Unindexed(sym.FullName))
 				}
 			}
 		case symbols.ServiceKind:
@@ -82,7 +82,7 @@ func (ck *Checker) noteGroupWithoutCrew(service *symbols.Symbol) {
 	}
 	lacksCrew := func(member int) bool {
 		n := &ck.Sys.Nodes[member]
-		if n.Kind != model.Leaf || !nodes.NeedsRepairer(&ck.Sys.Parts[n.Part]) {
+		if n.Kind != model.Leaf || !ck.parts.NeedsRepairer(n.Part) {
 			return false
 		}
 		return !slices.ContainsFunc(ck.Sys.Crews, func(c model.Crew) bool { return slices.Contains(c.Parts, n.Part) })

@@ -7,7 +7,7 @@ import (
 	"nines/model"
 )
 
-// This file holds small functions on nodes and parts that the passes and the builder share.
+// This file holds small functions on nodes and parts that the passes and the other stages share.
 
 // DependenciesOf returns a new list of the hard and then the soft dependencies of n.
 func DependenciesOf(n *model.Node) []int { return slices.Concat(n.Children, n.Uses) }

@@ -12,7 +12,7 @@ import (
 // A TimedCall is a `calls` clause with a timeout, and its node.
 type TimedCall struct {
 	Node      int
-	Callee    int       // the node that answers it, before later passes wrap that node; see inheritLatencies
+	Callee    int       // the node that answers it, before later passes wrap that node; see latency.Analysis.Inherit
 	Pos       model.Pos // of its timeout
 	Tolerates bool
 

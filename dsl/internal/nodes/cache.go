@@ -44,10 +44,64 @@ func (b *Builder) noteResyncOfCaches() {
 				if m.Resync != nil && !noted[m.Pos] {
 					noted[m.Pos] = true
 					b.ReportAt("N361", m.Pos,
-						"Cache `%s` has its full hit rate during `resync`, so that time adds no load behind it.", sym.Name.Text).
+						"Cache `%s` has its full hit rate during `resync`, so that time adds no load behind it.",
+						sym.Name.Text).
 						Help("If the cache is empty for that long, add the time to `repair` instead, as in `repair 1m + 3h`.")
 				}
 			}
 		}
 	}
+}
+
+// A cachedNeed is a dependency with `via`, and the cache that it names.
+type cachedNeed struct {
+	need  *syntax.Need
+	cache *symbols.Symbol
+}
+
+// buildCachedNeed returns a node for a dependency on node through the cache that need names after `via`. If that name
+// is not a cache, it reports an error and returns node itself.
+func (b *Builder) buildCachedNeed(node int, need *syntax.Need) int {
+	via := need.Via
+	cache := b.Find(via.Text, via.Span, symbols.CacheKind)
+	if cache == nil { // Find has reported it
+		return node
+	}
+	if cache.Kind != symbols.CacheKind {
+		b.Report("E022", via.Span, "`%s` is a %s, but `via` takes a cache.", via.Text, cache.Kind).
+			Related(b.DeclaredAt(cache)).
+			Help("Declare a `cache` with its hit rate, and name that after `via`.")
+		return node
+	}
+	cached := b.AddNode(model.NewNode(model.Cached, cache.Node, node), need)
+	b.cachedNeeds[cached] = cachedNeed{need: need, cache: cache}
+	b.Graph.Selecting[cached] = dependencyPath(need.X)
+	return cached
+}
+
+// resolveCachedNeeds copies the hit rate of each cache to the dependencies that use it. It reports a cache that is
+// used for a dependency other than the one named after its `before`.
+func (b *Builder) resolveCachedNeeds() {
+	for node, c := range b.cachedNeeds {
+		n := &b.Sys.Nodes[node]
+		n.Hit = c.cache.HitRate
+		// Children[0] is the cache, and Children[1] is the dependency behind it.
+		origin := n.Children[1]
+		if c.need.Retry != nil && origin != model.None && b.Sys.Nodes[origin].Kind == model.Called {
+			origin = b.Sys.Nodes[origin].Children[0]
+		}
+		if c.cache.Origin != model.None && origin != model.None && b.aliased(origin) != b.aliased(c.cache.Origin) {
+			b.Report("E084", c.need.Via.Span,
+				"Cache `%s` is declared `before %s`, so it cannot be used for `%s`.",
+				c.need.Via.Text, inspect.RefText(c.cache.Decl.(*syntax.Cache).Before), inspect.ExprName(c.need.X)).
+				Related(b.DeclaredAt(c.cache)).
+				Help("Remove `via %s`, or declare another cache for this dependency.", c.need.Via.Text)
+		}
+	}
+}
+
+// aliased returns the node for which node is only another name, as after `let db = pg`, or else node itself.
+func (b *Builder) aliased(node int) int {
+	chain := slices.Collect(b.AliasChain(node))
+	return chain[len(chain)-1]
 }

@@ -87,14 +87,3 @@ func (b *Builder) isFanOut(c *syntax.Calls, callee int) bool {
 	// `all of` (Series) or `k of` (AtLeast).
 	return n.Name == "" && (n.Kind == model.Series || n.Kind == model.AtLeast)
 }
-
-// ServiceNodes lists the nodes of the declared services.
-func (b *Builder) ServiceNodes() []int {
-	var nodes []int
-	for _, sym := range b.Symbols {
-		if sym.Kind == symbols.ServiceKind {
-			nodes = append(nodes, sym.Node)
-		}
-	}
-	return nodes
-}

@@ -40,8 +40,8 @@ func (b *Builder) recordUnlimitedGroup(at syntax.Span, members []syntax.Expr) {
 // that was built for the clause r. The result is the node to use in its place, or model.None after an error. The group
 // is returned unchanged unless all its members have a percentage capacity.
 //
-// A pool is returned unchanged too, and is added to b.LimitedPools. It gets errors, retries and dropped requests like
-// any other pool, and LimitPools limits it afterward.
+// A pool is returned unchanged too, and is added to b.Graph.LimitedPools. It gets errors, retries and dropped requests
+// like any other pool, and LimitPools limits it afterward.
 func (b *Builder) applyCapacityShare(group int, r *syntax.Runs) int {
 	if group == model.None {
 		return group
@@ -167,7 +167,7 @@ func (b *Builder) capacityShareOf(x syntax.Expr) *parts.CapacityShare {
 		return nil
 	}
 	sym, rest := b.Here.LookupPath(ref.Path)
-	// If the path continues after the name of sym, as in `web.pod`, only resolve can follow it to its end.
+	// If the path continues after the name of sym, as in `web.pod`, only Resolve can follow it to its end.
 	if pathContinues := len(rest) > 1; pathContinues {
 		if b.ErrorCount() > 0 { // resolving the name might repeat an error
 			return nil
@@ -213,7 +213,8 @@ func (b *Builder) reportUnusedShare(name string, c *parts.CapacityShare) {
 		"If another member has no limit, give it `capacity 100%%`. "+
 		"Otherwise write a request rate, such as `capacity 200 rps`.", name)
 	if c.Runs != "" {
-		help = fmt.Sprintf("If this is the share of each `%s`, move the `capacity` into the declaration of `%[1]s`.", c.Runs)
+		help = fmt.Sprintf("If this is the share of each `%s`, move the `capacity` into the declaration of `%[1]s`.",
+			c.Runs)
 	}
 	b.Report("E031", c.At.Extent(),
 		"`capacity` can be a percentage only in a `runs` clause whose members all have one, and `%s` is in none.", name).

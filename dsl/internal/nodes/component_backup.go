@@ -20,11 +20,11 @@ func (b *Builder) addBackupTargets() {
 		if !isComponent || !sym.Valid {
 			continue
 		}
-		backup := resolve.AtMostOne[*syntax.Backup](b.parts.Resolver, sym, "backup")
+		backup := resolve.AtMostOne[*syntax.Backup](b.Resolver, sym, "backup")
 		if backup == nil {
 			continue
 		}
-		parts := StartedParts(sym)
+		parts := sym.AllParts()
 		if len(parts) == 0 { // its replicas have an error
 			continue
 		}

@@ -138,7 +138,7 @@ func (b *Builder) addDroppingService(name string, rate, duration float64, share 
 func (b *Builder) addDrops(name string, d lower.PoolDrop, retry int, rate, duration float64, at syntax.Quantity) int {
 	share := lower.DroppedShare(len(b.Sys.Nodes[d.Pool].Children), d.Stopping, retry)
 	if !b.HasErrors() && b.Graph.RetriesLosses(d.Pool) {
-		share = model.Prob{P: 1} // resolveDrops spares most of them
+		share = model.Prob{P: 1} // package lower spares most of them
 	}
 	if share.P == 0 {
 		return model.None

@@ -294,8 +294,8 @@ func (b *Builder) addGroupFailures(sym *symbols.Symbol) {
 	part.Owner = sym.OuterNode
 	part.Place = sym.Space.HomeDomain() // the failure domain that the group is declared in
 	part.Pos = b.Pos(sym.Name.Span)
-	if parts := b.parts.AddParts(part, 1, sym.Name); parts.Count > 0 {
-		leaf := b.parts.Leaf(parts.First, sym.Name)
+	if added := b.parts.AddParts(part, 1, sym.Name); added.Count > 0 {
+		leaf := b.parts.Leaf(added.First, sym.Name)
 		whole := &b.Sys.Nodes[sym.OuterNode]
 		whole.Children = append(whole.Children, leaf)
 	}

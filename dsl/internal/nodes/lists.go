@@ -1,8 +1,6 @@
 package nodes
 
 import (
-	"slices"
-
 	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
@@ -52,7 +50,8 @@ type ListEntry struct {
 // in their declared order, and so is such a standby among those members. For example, a standby of the services east and
 // west becomes east and west.
 //
-// ref is the reference that names the listed symbols. The result is nil after an error, such as a member that has no name.
+// ref is the reference that names the listed symbols. The result is nil after an error, such as a member that has no
+// name.
 func (b *Builder) ListEntries(listed []*symbols.Symbol, ref *syntax.Ref) []ListEntry {
 	var entries []ListEntry
 	seen := map[*symbols.Symbol]bool{} // Standbys can share members, or form a dependency cycle.
@@ -137,9 +136,4 @@ func (b *Builder) ReportNoParts(ref *syntax.Ref, named, empty *symbols.Symbol) {
 		"%s is a %s with no components of its own, but components are needed here.", subject, empty.Kind).
 		Related(b.DeclaredAt(empty)).
 		Help("List the components, domains or groups by name.")
-}
-
-// NeedsRepairer reports whether p has a failure mode that a person must repair.
-func NeedsRepairer(p *model.Part) bool {
-	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.NeedsRepairer() })
 }

@@ -105,26 +105,6 @@ func (b *Builder) buildNeed(sym *symbols.Symbol, need *syntax.Need) int {
 	return node
 }
 
-// buildCachedNeed returns a node for a dependency on node through the cache that need names after `via`. If that name
-// is not a cache, it reports an error and returns node itself.
-func (b *Builder) buildCachedNeed(node int, need *syntax.Need) int {
-	via := need.Via
-	cache := b.Find(via.Text, via.Span, symbols.CacheKind)
-	if cache == nil { // Find has reported it
-		return node
-	}
-	if cache.Kind != symbols.CacheKind {
-		b.Report("E022", via.Span, "`%s` is a %s, but `via` takes a cache.", via.Text, cache.Kind).
-			Related(b.DeclaredAt(cache)).
-			Help("Declare a `cache` with its hit rate, and name that after `via`.")
-		return node
-	}
-	cached := b.AddNode(model.NewNode(model.Cached, cache.Node, node), need)
-	b.cachedNeeds[cached] = cachedNeed{need: need, cache: cache}
-	b.Graph.Selecting[cached] = dependencyPath(need.X)
-	return cached
-}
-
 // buildPartialNeed returns a node for a dependency with the option `hits`. With `hits 30%`, 30% of the requests depend
 // on node and the rest do not. It returns node itself if hits is 100% or invalid.
 func (b *Builder) buildPartialNeed(node int, need *syntax.Need) int {

@@ -180,7 +180,8 @@ func (b *Builder) newOfferGraph() *offerGraph {
 			continue
 		}
 		for i, r := range syntax.OfType[*syntax.Runs](sym.Clauses()) {
-			g.balancers[sym.Node] = append(g.balancers[sym.Node], b.runsBalancerOf(sym, r, g.services[sym.Node].Replicas[i]))
+			balancer := b.runsBalancerOf(sym, r, g.services[sym.Node].Replicas[i])
+			g.balancers[sym.Node] = append(g.balancers[sym.Node], balancer)
 		}
 	}
 	// Search depth first. In a dependency cycle, the edge back to the first service is then the one that is lost.

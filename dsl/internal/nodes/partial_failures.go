@@ -50,9 +50,9 @@ func (b *Builder) addFailingService(sym *symbols.Symbol, mode model.Mode, f *syn
 	part.Pos = mode.Pos
 	b.Sys.Nodes[node].Name = part.Name
 	b.Sys.Nodes[node].Title = part.Title
-	if parts := b.parts.AddParts(&part, 1, f); parts.Count > 0 {
-		sym.Members = append(sym.Members, parts.First)
-		leaf := b.parts.Leaf(parts.First, f)
+	if added := b.parts.AddParts(&part, 1, f); added.Count > 0 {
+		sym.Members = append(sym.Members, added.First)
+		leaf := b.parts.Leaf(added.First, f)
 		b.Sys.Nodes[node].Children = []int{leaf}
 	}
 	return node

@@ -19,7 +19,7 @@ var priorityByName = map[string]model.Priority{
 // readPriority records the `priority` of the service sym, whose dependencies and demand must have been read. It reports
 // a priority in a service that declares no demand.
 func (b *Builder) readPriority(sym *symbols.Symbol) {
-	c := resolve.AtMostOne[*syntax.Priority](b.parts.Resolver, sym, "priority")
+	c := resolve.AtMostOne[*syntax.Priority](b.Resolver, sym, "priority")
 	if c == nil {
 		return
 	}

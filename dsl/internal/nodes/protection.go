@@ -57,7 +57,7 @@ func (b *Builder) copiesOf(sym *symbols.Symbol) model.Protection {
 		Restore: model.None,
 	}
 	if sym.Kind == symbols.ComponentKind {
-		p.Holders = StartedParts(sym)
+		p.Holders = sym.AllParts()
 		return p
 	}
 	if store := b.Sys.StoreOf(model.Target{Node: sym.Node}); store != nil {
@@ -109,7 +109,8 @@ func (b *Builder) sharesMembers(standby int) bool {
 	members := b.Sys.Nodes[standby].Children
 	isMember := func(node int) bool { return slices.Contains(members, node) }
 	for node := range b.Sys.Nodes {
-		if n := &b.Sys.Nodes[node]; node != standby && n.Kind == model.Standby && slices.ContainsFunc(n.Children, isMember) {
+		n := &b.Sys.Nodes[node]
+		if node != standby && n.Kind == model.Standby && slices.ContainsFunc(n.Children, isMember) {
 			return true
 		}
 	}
@@ -156,7 +157,7 @@ func (b *Builder) checkRestoreTimes(g ProtectedGroup) bool {
 		if p := &b.Sys.Parts[part]; g.Sym.Kind != symbols.StandbyKind && lower.LacksRepairTime(p) {
 			b.Report("E066", g.at.Extent(),
 				"To time a restore, nines needs to know how long an outage of `%s` lasts.", p.Name).
-				Help("%s", b.RepairTimeHelp(part))
+				Help("%s", b.parts.RepairTimeHelp(part))
 			return false
 		}
 	}

@@ -12,14 +12,16 @@ import (
 	"nines/model"
 )
 
-// RetryStormCode is the code of the note.
+// RetryStormCode is the code of the note on a capacity that fits its usual load, but not the retries of its callers.
 const RetryStormCode = "N360"
 
 // noteRetryStorms adds one note for each declared capacity that risks a retry storm at the time of its peak load. The
 // nodes must be as written, and free of errors.
 func (b *Builder) noteRetryStorms() {
 	hasLoad := b.Traffic.HasDemand || len(b.parts.CapacityShares) > 0
-	hasTimeout := slices.ContainsFunc(b.Sys.Nodes, func(n model.Node) bool { return !math.IsInf(policyOf(&n).timeout, 1) })
+	hasTimeout := slices.ContainsFunc(b.Sys.Nodes, func(n model.Node) bool {
+		return !math.IsInf(policyOf(&n).timeout, 1)
+	})
 	if !hasLoad || !hasTimeout {
 		return
 	}

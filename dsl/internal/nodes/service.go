@@ -76,9 +76,9 @@ func (b *Builder) addOwnFailures(sym *symbols.Symbol, part *model.Part, n *model
 	part.Kind = model.ServiceItself
 	part.Owner = sym.Node
 	part.Pos = b.Pos(sym.Name.Span)
-	if parts := b.parts.AddParts(part, 1, sym.Name); parts.Count > 0 {
-		sym.Members = append(sym.Members, parts.First)
-		n.Children = append(n.Children, b.parts.Leaf(parts.First, sym.Name))
+	if added := b.parts.AddParts(part, 1, sym.Name); added.Count > 0 {
+		sym.Members = append(sym.Members, added.First)
+		n.Children = append(n.Children, b.parts.Leaf(added.First, sym.Name))
 	}
 }
 
@@ -217,4 +217,15 @@ func (b *Builder) readUpAt(share syntax.Quantity) float64 {
 			Help("Give the share of requests that must succeed, such as `up at 95%%`, or remove `up at`.")
 	}
 	return p.P
+}
+
+// ServiceNodes lists the nodes of the declared services.
+func (b *Builder) ServiceNodes() []int {
+	var nodes []int
+	for _, sym := range b.Symbols {
+		if sym.Kind == symbols.ServiceKind {
+			nodes = append(nodes, sym.Node)
+		}
+	}
+	return nodes
 }

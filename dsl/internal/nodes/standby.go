@@ -1,7 +1,6 @@
 package nodes
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -138,9 +137,9 @@ func (b *Builder) AnchorStandbys() {
 			continue
 		}
 		anchor := model.NewPart(sym.FullName)
-		if parts := b.parts.AddParts(&anchor, 1, sym.Name); parts.Count > 0 {
+		if added := b.parts.AddParts(&anchor, 1, sym.Name); added.Count > 0 {
 			w := b.Sys.Nodes[sym.Node].Waiting
-			w.Needs = append(w.Needs, b.parts.Leaf(parts.First, sym.Name))
+			w.Needs = append(w.Needs, b.parts.Leaf(added.First, sym.Name))
 		}
 	}
 }
@@ -172,15 +171,15 @@ func (b *Builder) startChanceObstacle(standby, leaf int) (why, help string) {
 	n := &b.Sys.Nodes[standby]
 	part := b.Sys.Nodes[leaf].Part
 	if n.K > 1 {
-		return fmt.Sprintf("it has %d active members", n.K), b.RepairTimeHelp(part)
+		return fmt.Sprintf("it has %d active members", n.K), b.parts.RepairTimeHelp(part)
 	}
 	if HasDetector(n) {
 		return "its detector can have false positives",
-			b.RepairTimeHelp(part) + " Or use a plain detection time, such as `detect 30s`."
+			b.parts.RepairTimeHelp(part) + " Or use a plain detection time, such as `detect 30s`."
 	}
 	for user := range b.Sys.Nodes {
 		if user != standby && slices.Contains(b.Sys.Dependencies(user), leaf) {
-			return "something else depends on it too", b.RepairTimeHelp(part) +
+			return "something else depends on it too", b.parts.RepairTimeHelp(part) +
 				" If the availability is the chance that it starts, declare a separate component for the other use."
 		}
 	}
@@ -239,13 +238,6 @@ func (b *Builder) recordFailoverMembers(sym *symbols.Symbol, members *syntax.Mem
 	}
 }
 
-// RepairTimeHelp returns the help for a part that needs a repair time, but has only an availability.
-func (b *Builder) RepairTimeHelp(part int) string {
-	p := &b.Sys.Parts[part]
-	declared := cmp.Or(p.Template, p.Name)
-	return fmt.Sprintf("Add a typical outage length after the availability of `%s`, such as `repair 1h`.", declared)
-}
-
 // checkRepairTime reports an error at members and returns false if the part, or a domain that encloses it, has an
 // availability but no repair time. Otherwise it returns true.
 func (b *Builder) checkRepairTime(part int, members *syntax.Members) bool {
@@ -259,7 +251,7 @@ func (b *Builder) checkRepairTimes(parts []int, members *syntax.Members) bool {
 		if lower.LacksRepairTime(&b.Sys.Parts[p]) {
 			b.Report("E066", members.Span,
 				"To count failovers, nines needs to know how long an outage of `%s` lasts.", b.Sys.Parts[p].Name).
-				Help("%s", b.RepairTimeHelp(p))
+				Help("%s", b.parts.RepairTimeHelp(p))
 			return false
 		}
 	}

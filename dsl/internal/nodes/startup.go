@@ -13,7 +13,7 @@ import (
 
 // This file builds start dependencies and cold starts. A component with `needs X to start` keeps running without X,
 // but can come back from an outage only while X is up. A `cold start` is the time that operators need to start a
-// service without its start dependencies. The builder adds an extra part to the system as a timer for it.
+// service without its start dependencies. The Builder adds an extra part to the system as a timer for it.
 //
 // startup_checks.go refuses the cases that the engines cannot calculate.
 
@@ -27,7 +27,7 @@ func (b *Builder) addStartups() {
 	}
 	var structure *model.Structure // the graph of hard dependencies; built only if there is a cold start
 	for sym := range symbols.DeclaredAs[*syntax.Service](b.Scope) {
-		cold := resolve.AtMostOne[*syntax.ColdStart](b.parts.Resolver, sym, "cold start")
+		cold := resolve.AtMostOne[*syntax.ColdStart](b.Resolver, sym, "cold start")
 		if cold == nil || b.ErrorCount() > 0 {
 			continue
 		}
@@ -89,18 +89,9 @@ func (b *Builder) checkStartNeedForm(items []*syntax.Need, k int) bool {
 // the instances of everything that it runs, and the parts for the own failures of these services.
 func (b *Builder) waitingParts(sym *symbols.Symbol) []int {
 	if sym.Kind != symbols.ServiceKind {
-		return StartedParts(sym)
+		return sym.AllParts()
 	}
 	_, parts := b.runBy(sym)
-	return parts
-}
-
-// StartedParts returns the parts and replicas of the component sym.
-func StartedParts(sym *symbols.Symbol) []int {
-	parts := sym.Parts.AppendTo(nil)
-	for _, replicas := range sym.Replicas {
-		parts = replicas.AppendTo(parts)
-	}
 	return parts
 }
 

@@ -207,7 +207,8 @@ func (b *Builder) startNeedObstacle(n *model.Node, upAt float64) (what, help str
 	case n.Weekly() && hasUpAt:
 		return "a `demand` that varies by the hour, if it has `up at`", "Give the service one `demand` for all hours."
 	// Bad deploys make a dependency unavailable only if it has `up at`, or if they hit all requests.
-	case n.Deploys != model.None && (hasUpAt || b.Graph.DeploysHitAllRequests(n)) && !b.Sys.Deploys[n.Deploys].CanBlockStarts():
+	case n.Deploys != model.None && (hasUpAt || b.Graph.DeploysHitAllRequests(n)) &&
+		!b.Sys.Deploys[n.Deploys].CanBlockStarts():
 		return "the bad deploys of `" + n.Name + "`, because it matters how many of them overlap",
 			"Give `" + n.Name + "` `no deploys`, and describe its bad deploys as failures, " +
 				"such as `fails every 90d repair 20m`."

@@ -131,39 +131,6 @@ func (b *Builder) checkUpAtIndented(s *syntax.System) {
 	}
 }
 
-// A cachedNeed is a dependency with `via`, and the cache that it names.
-type cachedNeed struct {
-	need  *syntax.Need
-	cache *symbols.Symbol
-}
-
-// aliased returns the node for which node is only another name, as after `let db = pg`, or else node itself.
-func (b *Builder) aliased(node int) int {
-	chain := slices.Collect(b.AliasChain(node))
-	return chain[len(chain)-1]
-}
-
-// resolveCachedNeeds copies the hit rate of each cache to the dependencies that use it. It reports a cache that is
-// used for a dependency other than the one named after its `before`.
-func (b *Builder) resolveCachedNeeds() {
-	for node, c := range b.cachedNeeds {
-		n := &b.Sys.Nodes[node]
-		n.Hit = c.cache.HitRate
-		// Children[0] is the cache, and Children[1] is the dependency behind it.
-		origin := n.Children[1]
-		if c.need.Retry != nil && origin != model.None && b.Sys.Nodes[origin].Kind == model.Called {
-			origin = b.Sys.Nodes[origin].Children[0]
-		}
-		if c.cache.Origin != model.None && origin != model.None && b.aliased(origin) != b.aliased(c.cache.Origin) {
-			b.Report("E084", c.need.Via.Span,
-				"Cache `%s` is declared `before %s`, so it cannot be used for `%s`.",
-				c.need.Via.Text, inspect.RefText(c.cache.Decl.(*syntax.Cache).Before), inspect.ExprName(c.need.X)).
-				Related(b.DeclaredAt(c.cache)).
-				Help("Remove `via %s`, or declare another cache for this dependency.", c.need.Via.Text)
-		}
-	}
-}
-
 // buildNamed returns the node for the expression of a system or `let`. A plain name becomes a series with one child.
 func (b *Builder) buildNamed(x syntax.Expr) model.Node {
 	x = inspect.Unparen(x)

@@ -50,7 +50,7 @@ func (b *Builder) addGroupTargets() {
 	}
 }
 
-// sortTargets sorts the targets into file order, and updates the target indexes that the builder holds.
+// sortTargets sorts the targets into file order, and updates the target indexes that the Resolver holds.
 func (b *Builder) sortTargets() {
 	// Nodes are reserved in file order, so their indexes give that order.
 	slices.SortStableFunc(b.Sys.Targets, func(t, u model.Target) int { return t.Node - u.Node })

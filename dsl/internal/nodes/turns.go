@@ -122,15 +122,15 @@ func (b *Builder) WholePart(sym *symbols.Symbol, at syntax.Node) int {
 	part.Owner = node
 	part.Place = sym.Space.HomeDomain()
 	part.Pos = b.Pos(sym.Name.Span)
-	parts := b.parts.AddParts(&part, 1, at)
-	if parts.Count == 0 {
+	added := b.parts.AddParts(&part, 1, at)
+	if added.Count == 0 {
 		return 0
 	}
 	if sym.Kind == symbols.ServiceKind {
-		sym.Members = append(sym.Members, parts.First)
+		sym.Members = append(sym.Members, added.First)
 	}
-	leaf := b.parts.Leaf(parts.First, at)
+	leaf := b.parts.Leaf(added.First, at)
 	n := &b.Sys.Nodes[node]
 	n.Children = append(n.Children, leaf)
-	return parts.First
+	return added.First
 }

@@ -6,14 +6,94 @@ import (
 	"math"
 	"reflect"
 	"slices"
+	"strings"
 
 	"nines/dsl/internal/diag"
+	"nines/dsl/syntax"
 	"nines/model"
 	"nines/model/dist"
 )
 
 // A common cause turns a share of the failures of some parts into events that stop them all. If the parts fail at
 // different rates, that is a share of the lowest rate. Each part keeps its total rate and its own repair times.
+
+// ReadCommonCause reads a `common cause` statement.
+func (b *Builder) ReadCommonCause(c *syntax.CommonCause) {
+	errorsBefore := b.ErrorCount()
+	share := b.EvalProbability(c.Share, "`common cause`")
+	parts := b.distinctParts(c.Among)
+	if b.ErrorCount() == errorsBefore {
+		b.checkCommonCause(c, share, namedParts{name: listText(c.Among), parts: parts})
+	}
+}
+
+// checkCommonCause checks a `common cause` (the beta-factor model) and adds it to b.shocks. It reports an error unless
+// it covers at least two parts that fail alike. They must have either constant failure rates or a plain
+// availability. A standby member with a plain availability is an error too.
+func (b *Builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, among namedParts) {
+	parts := among.parts
+	if slices.ContainsFunc(parts, b.parts.IsInvalid) {
+		return
+	}
+	if len(parts) < 2 {
+		b.Report("E083", c.Span, "A `common cause` needs at least two components, but this one covers %d.", len(parts)).
+			Help("Apply it to a component that has replicas, or list more components after `among`.")
+		return
+	}
+	first := &b.Sys.Parts[parts[0]]
+	if one, other := b.unlikeParts(parts); one != nil {
+		b.reportUnlikeParts(c, share, one, other)
+		return
+	}
+	standbyMember := slices.IndexFunc(parts, func(part int) bool { return b.nodes.FailoverGroups[part] != nil })
+	// For a standby member, a static availability is the probability that it starts.
+	if first.Static != nil && standbyMember >= 0 {
+		b.Report("E066", c.Span,
+			"For a `common cause` in a standby, nines needs to know how long an outage of `%s` lasts.",
+			b.Sys.Parts[parts[standbyMember]].Name).
+			Help("%s", b.parts.RepairTimeHelp(parts[standbyMember]))
+		return
+	}
+	if first.Static == nil && len(first.Modes) == 0 {
+		b.Report("E083", c.Span, "This `common cause` has no failures to apply to: `%s` never fails.", first.Name).
+			Help("Give it a failure, such as `fails every 90d repair 1h`, or remove the `common cause`.")
+		return
+	}
+	for _, part := range parts {
+		p := &b.Sys.Parts[part]
+		for _, m := range p.Modes {
+			if _, constant := m.Every.(dist.Exponential); !constant {
+				b.Report("E083", c.Span,
+					"A `common cause` needs a constant failure rate, "+
+						"but the failures of `%s` follow another distribution.", p.Name).
+					Related(m.Pos, "this failure").
+					Help("Use a plain time between failures, such as `fails every 90d`, or use a `shock` instead.")
+				return
+			}
+		}
+	}
+	b.shocks = append(b.shocks, shock{
+		at:            c,
+		isCommonCause: true,
+		name:          among.name,
+		parts:         parts,
+		commonShare:   share,
+	})
+}
+
+// reportUnlikeParts reports a common cause that covers two parts with different failures.
+func (b *Builder) reportUnlikeParts(c *syntax.CommonCause, share model.Prob, first, second *model.Part) {
+	declaredName := func(p *model.Part) string { return p.Template[strings.LastIndex(p.Template, ".")+1:] }
+	one, other := declaredName(first), declaredName(second)
+	if one == other { // the same declaration with different params
+		one, other = first.Name, second.Name
+	}
+	b.Report("E083", c.Span,
+		"This `common cause` covers both `%s` and `%s`, but their failures differ too much.", one, other).
+		Help("Name the one you mean: `common cause %s among %s`. "+
+			"For an event that stops both, write its own rate, as in `%s`.",
+			syntax.Written(c.Share), one, nearestShock(share, first, second, one+", "+other))
+}
 
 // maxRateRatio limits how much the failure rates under one common cause may differ. Beyond it, a share of the lowest rate
 // would be far less than the written share of the others. It was chosen, not derived.

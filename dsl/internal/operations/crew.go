@@ -7,7 +7,6 @@ import (
 
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/eval"
-	"nines/dsl/internal/nodes"
 	"nines/dsl/internal/resolve"
 	"nines/dsl/internal/rewrite"
 	"nines/dsl/internal/symbols"
@@ -62,7 +61,7 @@ func (b *Builder) assignRemoteParts(tasks map[*symbols.Symbol][]crewTask) {
 		for i, task := range list {
 			for _, part := range task.remote {
 				switch {
-				case hasCrew[part] || !nodes.NeedsRepairer(&b.Sys.Parts[part]):
+				case hasCrew[part] || !b.parts.NeedsRepairer(part):
 				case len(candidates[part]) > 1:
 					shared = append(shared, part)
 				default:
@@ -108,7 +107,7 @@ func (b *Builder) newCrew(sym *symbols.Symbol, size int, tasks []crewTask, crewO
 // errors. at is the text that assigns the parts to the crew.
 func (b *Builder) warnIfCrewIsUnneeded(parts []int, at syntax.Node) {
 	for _, part := range parts {
-		if p := &b.Sys.Parts[part]; !b.isInvalidPart(part) && !nodes.NeedsRepairer(p) {
+		if p := &b.Sys.Parts[part]; !b.parts.IsInvalid(part) && !b.parts.NeedsRepairer(part) {
 			b.Report("W126", at.Extent(),
 				"The crew has no effect on `%s`: none of its failures needs a person to repair it.", p.Name).
 				Help("Remove it from the crew, or give it a failure such as `fails every 90d repair 1h`.")
@@ -135,7 +134,7 @@ func (b *Builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 	b.checkCrewTimeEffects(c, parts)
 	for _, part := range parts {
 		p := &b.Sys.Parts[part]
-		if b.isInvalidPart(part) || !nodes.NeedsRepairer(p) {
+		if b.parts.IsInvalid(part) || !b.parts.NeedsRepairer(part) {
 			continue
 		}
 		p.Modes = slices.Clone(p.Modes) // replicas share their modes
@@ -196,7 +195,3 @@ func (b *Builder) checkCrewTimeEffects(c *syntax.Crew, parts []int) {
 		b.UsedIf(repairsAtAnyHour, c.Shift, why)
 	}
 }
-
-// isInvalidPart reports whether the failure clauses of a part had an error. Such a part has no automaton (the state
-// machine of its failures and repairs).
-func (b *Builder) isInvalidPart(part int) bool { return b.Sys.Parts[part].Automaton.States == nil }

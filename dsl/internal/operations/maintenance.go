@@ -231,7 +231,7 @@ func (b *Builder) checkCanWait(parts []int, s *syntax.Maintenance) bool {
 			if p := &b.Sys.Parts[part]; lower.LacksRepairTime(p) {
 				b.Report("E066", s.Span,
 					"This maintenance waits until `%s` is up, so nines needs to know how long its outages last.", p.Name).
-					Help("%s If the maintenance does not wait, add `anyway` to it.", b.nodes.RepairTimeHelp(part))
+					Help("%s If the maintenance does not wait, add `anyway` to it.", b.parts.RepairTimeHelp(part))
 				return false
 			}
 		}
@@ -358,8 +358,9 @@ func (b *Builder) takeoutModeOf(s *syntax.Maintenance) nodes.TakeoutMode {
 
 // takenOut returns the parts that a maintenance in the mode how takes out for ref.
 //
-// For a service or group, these are its instances (see TurnsOf). A service that is taken out whole is represented by
-// a single part, which takenOut may add to the system. For a component or domain, the result is PartsOf(ref).
+// For a service or group, these are its instances (see [nodes.Builder.TurnsOf]). A service that is taken out whole is
+// represented by a single part, which takenOut may add to the system. For a component or domain, the result is
+// PartsOf(ref).
 //
 // In the mode TakeInstances, a standby of services is replaced by its members first.
 func (b *Builder) takenOut(ref *syntax.Ref, how nodes.TakeoutMode) []int {

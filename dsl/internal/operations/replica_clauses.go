@@ -28,7 +28,7 @@ type namedParts struct {
 	parts []int
 }
 
-// SeparateRepairsCode is the code of the note.
+// SeparateRepairsCode is the code of the note that each replica is repaired separately after a common cause.
 const SeparateRepairsCode = "N308"
 
 // ReadCommonCauseClauses adds the common causes of all `common cause` clauses.

@@ -1,6 +1,8 @@
 package parts
 
 import (
+	"slices"
+
 	"nines/dsl/internal/eval"
 	"nines/dsl/internal/resolve"
 	"nines/dsl/internal/symbols"
@@ -26,6 +28,15 @@ func (b *Builder) AddParts(part *model.Part, count int, at syntax.Node) symbols.
 	return symbols.PartRange{First: first, Count: count}
 }
 
+// withRoom returns list with capacity for n more elements. If it has to grow the list, it reserves another 1%, so that
+// the next few appends do not copy a very large array again.
+func withRoom[E any](list []E, n int) []E {
+	if n <= cap(list)-len(list) {
+		return list
+	}
+	return slices.Grow(list, n+n/100)
+}
+
 // MakeParts creates the parts of all declared components and domains, and places them in their failure domains.
 // A component that is only a template for replicas, as in `pod x 3`, gets no parts here; see MakeReplicas.
 func (b *Builder) MakeParts() {
@@ -43,20 +54,6 @@ func (b *Builder) MakeParts() {
 	}
 	for sym := range b.AllSymbols() {
 		b.addHomeDomains(sym.Parts, sym.Name.Span, sym.Space)
-	}
-}
-
-// placeParts puts each part of sym into its failure domain, and makes it go down with any further domains that sym
-// `needs`.
-func (b *Builder) placeParts(sym *symbols.Symbol) {
-	for i := range sym.Parts.Count {
-		part := &b.Sys.Parts[sym.Parts.First+i]
-		if sym.Place != nil {
-			part.Place = sym.Place.At(i) // the domain of the i-th member
-		} else {
-			part.Place = sym.Space.HomeDomain() // the domain around the declaration, if any
-		}
-		addCauses(sym, part, i)
 	}
 }
 
@@ -129,64 +126,6 @@ func (b *Builder) instantiate(sym *symbols.Symbol, prototype *model.Part, size s
 		for i := range sym.Parts.Count {
 			b.Sys.Parts[sym.Parts.First+i].Name = resolve.MemberName(prototype.Name, i)
 		}
-	}
-}
-
-// readPlace sets sym.Place from the `in` clause of a component, domain or used file, if it has one. It reports a single
-// component that is placed in a whole array, and adds a note if an array of domains is spread unevenly.
-func (b *Builder) readPlace(sym *symbols.Symbol) {
-	var ref *syntax.Ref
-	switch c := sym.Decl.(type) {
-	case *syntax.Component:
-		if c.Spread != nil { // more than one name after `in`, as in `in 3 zones` or `in (a, b)`
-			sym.Place = b.resolveSpread(c.Spread)
-			return
-		}
-		ref = c.Place
-	case *syntax.Use:
-		ref = c.Place
-	}
-	if ref == nil {
-		return
-	}
-	p := b.resolvePlace(ref)
-	if p == nil || b.reportIfArrayPlace(sym, p, ref, "in") {
-		return
-	}
-	sym.Place = p
-	isDomainInArray := sym.Kind == symbols.DomainKind && p.IsMultiple // as in `domain rack[5] in zone`
-	if isDomainInArray && sym.Parts.Count%p.Count > 0 {
-		b.noteUnevenSpread(sym, p)
-	}
-}
-
-// removeInvalidNesting reports domains that are inside themselves or nested too deeply. It removes their places, so
-// that later passes can follow the chain of enclosing domains safely.
-func (b *Builder) removeInvalidNesting() {
-	for sym := range b.AllSymbols() {
-		path := domainChain(sym) // sym and its enclosing domains; it stops if it gets back to sym
-		if len(path) > 1 && path[len(path)-1] == sym {
-			b.Report("E045", sym.Name.Span,
-				"Domain `%s` is inside itself: %s.", sym.Name.Text, symbols.JoinNames(path, " in ")).
-				Help("Remove `in` from the outermost of these domains.")
-			sym.Place = nil
-		}
-	}
-	isReported := false // everything inside the first such domain is too deep as well
-	for sym := range b.AllSymbols() {
-		levels := len(domainChain(sym))
-		if sym.Kind != symbols.DomainKind {
-			levels-- // it is not a level itself
-		}
-		if levels <= maxNesting {
-			continue
-		}
-		if !isReported {
-			b.Report("E045", sym.Name.Span, "The %s `%s` is nested more than %d levels deep.", sym.Kind, sym.Name.Text, maxNesting).
-				Help("Merge some of the domains around it.")
-		}
-		isReported = true
-		sym.Place = nil
 	}
 }
 

@@ -1,6 +1,8 @@
 package parts
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	"nines/dsl/internal/diag"
@@ -23,9 +25,9 @@ type Subject struct {
 
 // ReadFailures returns a new part with the failure behavior that the clauses of s describe. Several `fails` clauses are
 // competing failure modes. An availability or `never fails` must be the only failure clause. Every subject needs a
-// failure clause, unless it is a service or has `errors`. After an error, isInvalidPart is true for the part.
+// failure clause, unless it is a service or has `errors`. After an error, IsInvalid is true for the part.
 //
-// The part lacks the failures with `hits`; see addPartialFailures.
+// The part lacks the failures with `hits`, which package nodes adds to the service.
 func (b *Builder) ReadFailures(s Subject, clauses []syntax.Clause) *model.Part {
 	var modes []model.Mode
 	var static *model.Prob // an availability without a repair time
@@ -91,6 +93,22 @@ func (b *Builder) ReadFailures(s Subject, clauses []syntax.Clause) *model.Part {
 		part.StandIn = b.standInOf(seen[0].(*syntax.Availability).Value)
 	}
 	return &part
+}
+
+// IsInvalid reports whether the failure clauses of a part had an error. Such a part has no automaton (the state
+// machine of its failures and repairs).
+func (b *Builder) IsInvalid(part int) bool { return b.Sys.Parts[part].Automaton.States == nil }
+
+// NeedsRepairer reports whether a part has a failure mode that a person must repair.
+func (b *Builder) NeedsRepairer(part int) bool {
+	return slices.ContainsFunc(b.Sys.Parts[part].Modes, func(m model.Mode) bool { return m.NeedsRepairer() })
+}
+
+// RepairTimeHelp returns the help for a part that needs a repair time, but has only an availability.
+func (b *Builder) RepairTimeHelp(part int) string {
+	p := &b.Sys.Parts[part]
+	declared := cmp.Or(p.Template, p.Name)
+	return fmt.Sprintf("Add a typical outage length after the availability of `%s`, such as `repair 1h`.", declared)
 }
 
 // availabilityMode returns the failure mode that gives s the availability p with the given repair time. Both come from

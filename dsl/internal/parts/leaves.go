@@ -1,8 +1,6 @@
 package parts
 
 import (
-	"slices"
-
 	"nines/dsl/internal/inspect"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -59,13 +57,4 @@ func (b *Builder) LeavesOf(parts []int, at syntax.Node) []int {
 		nodes[i] = b.Leaf(part, at)
 	}
 	return nodes
-}
-
-// withRoom returns list with capacity for n more elements. If it has to grow the list, it reserves another 1%, so that
-// the next few appends do not copy a very large array again.
-func withRoom[E any](list []E, n int) []E {
-	if n <= cap(list)-len(list) {
-		return list
-	}
-	return slices.Grow(list, n+n/100)
 }

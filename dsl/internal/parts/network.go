@@ -12,7 +12,7 @@ import (
 	"nines/model"
 )
 
-// A Network holds the builder's state for one declared network. The domains and components that it connects are its
+// A Network holds the Builder's state for one declared network. The domains and components that it connects are its
 // "network nodes", which are numbered from 0.
 type Network struct {
 	timingValid bool        // its delay, loss and timing have no errors

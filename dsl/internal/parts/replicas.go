@@ -67,7 +67,7 @@ func (r *replicaMaker) addReplicas(m *syntax.Members) {
 	r.builder.checkNeededPlace(template, where, count, m.Span)
 	if r.builder.ErrorCount() > errorsBefore {
 		if template != nil {
-			// An empty set tells resolveMember that the error has been reported.
+			// An empty set tells Resolve that the error has been reported.
 			owner.ReplicaSets = append(owner.ReplicaSets, symbols.ReplicaSet{Template: template})
 		}
 		return
@@ -214,7 +214,8 @@ func (b *Builder) checkReplicatedPath(m *syntax.Members, template *symbols.Symbo
 	switch {
 	case where != nil && where.Count > 1 && m.Size == nil:
 		unclear("number").Help("For one in each domain, leave out `in`. To spread new replicas, add `x %d`.", where.Count)
-	case where == nil && b.staysAtHome(m, homes) && slices.ContainsFunc(b.Sys.WithEnclosing(homes.At(0)), failsSeparately):
+	case where == nil && b.staysAtHome(m, homes) &&
+		slices.ContainsFunc(b.Sys.WithEnclosing(homes.At(0)), failsSeparately):
 		domains := &syntax.Ref{Path: m.Part.Path[:len(m.Part.Path)-1]}
 		unclear("place").
 			Help("For one in each domain, leave out the number. To spread new replicas, add `in %s`.", syntax.Written(domains))

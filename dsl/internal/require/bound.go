@@ -10,6 +10,15 @@ import (
 	"nines/model"
 )
 
+// The units of measures, as returned by model.Measure.Unit.
+const (
+	unitNumber         = "1" // a probability, or a number of nines
+	unitSeconds        = "s"
+	unitPerYear        = "1/y"
+	unitSecondsPerYear = "s/y" // downtime
+	unitMoneyPerMonth  = "money/mo"
+)
+
 // readConfidence sets q.Confidence from the `with` of m, the share of time windows that must meet the SLO. It reports
 // `with` on a requirement that has no window, and a share of 0% or 100%.
 func readConfidence(b *nodes.Builder, q *model.Requirement, m *syntax.Measure) {

@@ -17,15 +17,6 @@ import (
 	"nines/model"
 )
 
-// The units of measures, as returned by model.Measure.Unit.
-const (
-	unitNumber         = "1" // a probability, or a number of nines
-	unitSeconds        = "s"
-	unitPerYear        = "1/y"
-	unitSecondsPerYear = "s/y" // downtime
-	unitMoneyPerMonth  = "money/mo"
-)
-
 // Read checks a requirement, and adds it to the system once for each [model.Target] that it applies to.
 func Read(b *nodes.Builder, r *syntax.Require) {
 	text := strings.Join(strings.Fields(syntax.Text(r)), " ")
@@ -39,7 +30,7 @@ func Read(b *nodes.Builder, r *syntax.Require) {
 	}
 	q := model.Requirement{Text: text, Pos: b.Pos(r.Span)}
 	errorsBefore := b.ErrorCount()
-	targets := requirementTargets(b, r)
+	targets := targetsOf(b, r)
 	if targets != nil {
 		q.Target = targets[0]
 	}
@@ -50,7 +41,7 @@ func Read(b *nodes.Builder, r *syntax.Require) {
 		readWithin(b, &q, r)
 	}
 	if r.Measure != nil {
-		hasTarget := b.ErrorCount() == errorsBefore // requirementTargets has succeeded
+		hasTarget := b.ErrorCount() == errorsBefore // targetsOf has succeeded
 		readMeasure(b, &q, r.Measure, hasTarget)
 		if r.Measure.Over != nil && b.ErrorCount() == errorsBefore { // `counting outages over`
 			targets = thresholdTargets(b, targets, r.Measure, q.Measure)

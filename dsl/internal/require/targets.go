@@ -13,8 +13,8 @@ import (
 	"nines/model"
 )
 
-// requirementTargets returns the indexes of the targets that must each meet r, or nil after an error.
-func requirementTargets(b *nodes.Builder, r *syntax.Require) []int {
+// targetsOf returns the indexes of the targets that must each meet r, or nil after an error.
+func targetsOf(b *nodes.Builder, r *syntax.Require) []int {
 	if r.Subject == nil {
 		return implicitTargets(b, r)
 	}

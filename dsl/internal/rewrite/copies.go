@@ -119,7 +119,7 @@ func (p *copier) link(l *level) {
 				return
 			}
 			d.needs = append(d.needs, to)
-			// The copier does not expand `pod x 3` if pod is a component, because the builder does that later. So
+			// The copier does not expand `pod x 3` if pod is a component, because package parts does that later. So
 			// such replicas count as a plain dependency here.
 			if replicas != nil && copyable(to.Statement) && !inspect.IsComponent(to.Statement) {
 				to.copied = true

@@ -237,7 +237,7 @@ func mapStatements(list []syntax.Statement, f func(syntax.Statement) syntax.Stat
 // plain name, the count covers all items up to the next count.
 func splitMembers(m *syntax.Members) []*syntax.Members {
 	first, length := firstGroup(m)
-	if first == nil { // the list starts with an expression, which the builder checks later
+	if first == nil { // the list starts with an expression, which package nodes checks later
 		return []*syntax.Members{m}
 	}
 	if length == len(m.List) {

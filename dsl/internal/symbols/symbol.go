@@ -91,6 +91,15 @@ func (s *Symbol) IsTemplate() bool {
 	return s.Kind == ComponentKind && !s.IsArray && s.Replicated && !s.Referenced
 }
 
+// AllParts returns the parts and replicas of the component s.
+func (s *Symbol) AllParts() []int {
+	parts := s.Parts.AppendTo(nil)
+	for _, replicas := range s.Replicas {
+		parts = replicas.AppendTo(parts)
+	}
+	return parts
+}
+
 // IsDomainArray reports whether s, which may be nil, was declared as an array of domains.
 func (s *Symbol) IsDomainArray() bool {
 	if s == nil {
