@@ -362,8 +362,12 @@ func TestWritersAreListed(t *testing.T) {
 	guardFiles := []string{
 		"cmd/internal/cli/disk/disk.go", "cmd/internal/cli/output_guard.go", "cmd/internal/cli/output_backup.go",
 	}
+	notInProgram := []string{
+		"cmd/page/main.go", // writes the static site
+		"cmd/internal/output/report/reporttest/reporttest.go", // updates the expected output of tests
+	}
 	for _, file := range codeBelow(t, "cmd") {
-		if file == "cmd/page/main.go" { // a separate program, which writes the static site
+		if slices.Contains(notInProgram, file) {
 			continue
 		}
 		if call := writes.FindString(read(t, repo+"/"+file)); call != "" && !slices.Contains(guardFiles, file) {
