@@ -17,7 +17,6 @@ import (
 	"nines/cmd/internal/output/report/diffs"
 	"nines/cmd/internal/words/safe"
 	"nines/dsl"
-	"nines/dsl/draft"
 	"nines/model"
 )
 
@@ -118,7 +117,7 @@ func diff(p *cli.Program, files []string, f *diffFlags) error {
 	if err != nil {
 		return err
 	}
-	f.version.Open = openMeasures(c.findings)
+	f.version.Open = gate.OpenMeasures(c.findings)
 	if len(f.version.Open) > 0 {
 		// If the time runs out, the first comparison stands.
 		if closer, err := compareVersions(p, old, changed, f, opts); err == nil && p.Ctx.Err() == nil {
@@ -167,38 +166,13 @@ func compareVersions(
 	}
 	d := present.Diff(before, after, compared, written)
 	d.Complete = f.all
-	var lost []string
-	if old != nil && old.Source != nil && changed.Source != nil {
-		var notes []model.Diagnostic
-		notes, lost = draft.Compare(changed.Paths[0], old.Text(), changed.Text(), before.Headline())
-		d.Diagnostics = append(notes, d.Diagnostics...)
-		for _, name := range lost {
-			d.Omitted = append(d.Omitted, "the import no longer finds "+name)
-		}
-	}
+	lost := present.AddImportChanges(d, old, changed, before)
 	var findings []gate.Finding
 	for _, condition := range f.failIf {
 		findings = append(findings, condition.Check(&compared.Changes, lost))
 	}
 	present.AddFindings(d, findings)
 	return &gatedDiff{report: d, findings: findings, problems: compared.Problems, inTime: compared.InTime}, nil
-}
-
-// openMeasures returns, by service, the measures that are too imprecise for a condition. It returns none if another
-// finding sets the exit code anyway.
-func openMeasures(findings []gate.Finding) map[string][]model.Measure {
-	open := map[string][]model.Measure{}
-	for _, f := range findings {
-		if f.Reason > gate.Imprecise {
-			return nil
-		}
-		if f.Reason == gate.Imprecise && f.Measure != "" {
-			for _, name := range f.Names {
-				open[name] = append(open[name], f.Measure)
-			}
-		}
-	}
-	return open
 }
 
 // gateOutcome returns the error that sets the exit code for the findings of --fail-if. problems say why some old

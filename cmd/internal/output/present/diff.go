@@ -8,10 +8,12 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/analyze/gate"
+	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/report/checks"
 	"nines/cmd/internal/output/report/diffs"
 	"nines/cmd/internal/words/safe"
 	"nines/dsl"
+	"nines/dsl/draft"
 	"nines/model"
 )
 
@@ -30,6 +32,20 @@ func Diff(before, after *analyze.Version, c *analyze.VersionComparison, written 
 		d.AddRange(change.Target, change.Range)
 	}
 	return d
+}
+
+// AddImportChanges adds to d the notes on how two versions of an imported model differ, and returns the names that the
+// import no longer finds. before holds the results of old, and both are nil if the model is new.
+func AddImportChanges(d *diffs.Diff, old, changed *compiled.Model, before *analyze.Version) []string {
+	if old == nil || old.Source == nil || changed.Source == nil {
+		return nil
+	}
+	notes, lost := draft.Compare(changed.Paths[0], old.Text(), changed.Text(), before.Headline())
+	d.Diagnostics = append(notes, d.Diagnostics...)
+	for _, name := range lost {
+		d.Omitted = append(d.Omitted, "the import no longer finds "+name)
+	}
+	return lost
 }
 
 // AddFindings adds the outcomes of the conditions of --fail-if to d.
