@@ -84,13 +84,13 @@ var Foreign = []*Format{
 		signature: regexp.MustCompile(`(?m)^toplevel\s[^;]+;`),
 		Decode:    (*Files).decodeGalileo,
 	},
-	{ // Terraform has no decoder here. Package cmd reads it, so that users of the Go library do not link an HCL parser.
+	{ // Terraform has no decoder here. Package ingest reads it, so that the Go library does not link an HCL parser.
 		Name:  "terraform",
 		About: "the folder of a Terraform root module, or a plan or state as JSON",
 		// A line that starts a resource, module or variable block, or a key of a JSON plan.
 		signature: regexp.MustCompile(`(?m)^(?:resource|module|variable) +"|"planned_values"`),
 	},
-	{ // Prometheus is not a file. Package cmd reads it, so that users of the Go library do not link an HTTP client.
+	{ // Prometheus is not a file. Package ingest reads it, so that the Go library does not link an HTTP client.
 		Name:  "prometheus",
 		About: "the URL of a server with service graph or Istio metrics",
 	},

@@ -22,7 +22,7 @@ type terminal struct {
 	columns int
 }
 
-// TerminalColumns returns the width of the terminal. Having this method makes package cmd treat t as a terminal.
+// TerminalColumns returns the width of the terminal. Having this method makes package cli treat t as a terminal.
 func (t terminal) TerminalColumns() int { return t.columns }
 
 // main runs nines and exits with its exit code. If the variable TERMINAL is a positive number, standard output acts as

@@ -1,0 +1,338 @@
+package integration_test
+
+import (
+	"go/parser"
+	"go/token"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// mayImport lists, for each package, the packages of this module that it may import. A trailing /... means a package
+// and everything below it.
+var mayImport = map[string][]string{
+	"dsl/internal/forms":    {},
+	"dsl/syntax":            {"dsl/internal/forms", "model", "model/dist"}, // the names of the laws, and which name was meant
+	"model/dist":            {},
+	"model/bdd":             {},
+	"model/internal/effort": {},
+	"model/internal/fields": {},
+	"model/markov":          {"model/internal/effort"},
+	"model/elimination":     {},
+	"model/modeltest":       {"model"},
+	"model":                 {"model/dist", "model/internal/fields"},
+	"model/analytic":        {"model", "model/dist", "model/bdd", "model/markov", "model/internal/...", "model/analytic/..."},
+
+	"model/internal/integration": {},
+	"model/internal/worktest":    {},
+	"model/modeltest/...":        {"model", "model/dist", "model/internal/fields"},
+
+	"model/analytic/faulttree":   {"model/bdd", "model/elimination"},
+	"model/analytic/renewal":     {"model", "model/dist", "model/internal/effort"},
+	"model/analytic/copies":      {"model", "model/internal/fields"},
+	"model/analytic/conditional": {"model/bdd"},
+	"model/analytic/mdd":         {"model", "model/bdd", "model/analytic/renewal"},
+	"model/analytic/network":     {"model", "model/bdd"},
+	"model/analytic/coupled":     {"model", "model/dist", "model/markov", "model/internal/..."},
+	"model/figures":              {"model", "model/encoding/table"},
+	"model/history":              {"model", "model/encoding/table"},
+	"model/encoding/...":         {"model", "model/dist", "model/encoding/..."},
+	"dsl/internal/diag":          {"dsl/internal/inspect", "dsl/syntax", "model"},
+	"dsl/internal/inspect":       {"dsl/syntax", "model"},
+	"dsl/internal/latency":       {"dsl/internal/lower", "dsl/internal/walk", "model", "model/dist"},
+	"dsl/internal/lower":         {"dsl/internal/diag", "dsl/internal/walk", "model", "model/dist"},
+	"dsl/internal/meaning":       {"dsl/syntax"}, // it checks the compiler and model.Evaluation, so it may use neither
+	"dsl/internal/rewrite":       {"dsl/internal/diag", "dsl/internal/inspect", "dsl/internal/walk", "dsl/syntax", "model"},
+	"dsl/internal/walk":          {},
+	"dsl/internal/advice":        {"dsl/syntax", "model"},
+	"dsl/draft":                  {"dsl", "dsl/internal/advice", "dsl/syntax", "model", "model/encoding/textfile", "model/encoding/topology", "model/figures", "model/history"},
+	"dsl/write":                  {"dsl/syntax", "model", "model/dist"},
+	"dsl/edit":                   {"dsl", "dsl/internal/advice", "dsl/syntax", "model"},
+
+	// The stages of the compiler, from the bottom up.
+	"dsl/internal/units": {"model", "dsl/syntax", "dsl/internal/diag"},
+	"dsl/internal/symbols": {
+		"model", "dsl/syntax", "dsl/internal/diag", "dsl/internal/inspect", "dsl/internal/walk", "dsl/internal/units",
+	},
+	"dsl/internal/eval": {
+		"model", "model/dist", "dsl/syntax", "dsl/internal/diag", "dsl/internal/forms", "dsl/internal/rewrite",
+		"dsl/internal/units", "dsl/internal/symbols",
+	},
+	"dsl/internal/resolve": {
+		"model", "dsl/syntax", "dsl/internal/inspect", "dsl/internal/lower", "dsl/internal/symbols",
+		"dsl/internal/eval",
+	},
+	"dsl/internal/declare": {
+		"model", "dsl/syntax", "dsl/internal/inspect", "dsl/internal/rewrite", "dsl/internal/units",
+		"dsl/internal/symbols", "dsl/internal/eval", "dsl/internal/resolve",
+	},
+	"dsl/internal/parts": {
+		"model", "model/dist", "dsl/syntax", "dsl/internal/diag", "dsl/internal/inspect", "dsl/internal/lower",
+		"dsl/internal/units", "dsl/internal/symbols", "dsl/internal/eval", "dsl/internal/resolve",
+	},
+	"dsl/internal/nodes": {
+		"model", "model/dist", "dsl/syntax", "dsl/internal/diag", "dsl/internal/inspect", "dsl/internal/latency",
+		"dsl/internal/lower", "dsl/internal/rewrite", "dsl/internal/walk", "dsl/internal/units",
+		"dsl/internal/symbols", "dsl/internal/eval", "dsl/internal/resolve", "dsl/internal/parts",
+	},
+	"dsl/internal/operations": {
+		"model", "model/dist", "dsl/syntax", "dsl/internal/diag", "dsl/internal/inspect", "dsl/internal/lower",
+		"dsl/internal/rewrite", "dsl/internal/units", "dsl/internal/symbols", "dsl/internal/eval",
+		"dsl/internal/resolve", "dsl/internal/parts", "dsl/internal/nodes",
+	},
+	"dsl/internal/require": {
+		"model", "dsl/syntax", "dsl/internal/diag", "dsl/internal/inspect", "dsl/internal/rewrite",
+		"dsl/internal/units", "dsl/internal/symbols", "dsl/internal/resolve", "dsl/internal/nodes",
+	},
+	"dsl/internal/lint": {
+		"model", "model/dist", "dsl/syntax", "dsl/internal/diag", "dsl/internal/inspect", "dsl/internal/lower",
+		"dsl/internal/walk", "dsl/internal/symbols", "dsl/internal/resolve", "dsl/internal/parts",
+		"dsl/internal/nodes",
+	},
+	"dsl": {
+		"model", "model/dist", "dsl/syntax", "dsl/write", "dsl/internal/diag", "dsl/internal/inspect",
+		"dsl/internal/lower", "dsl/internal/rewrite", "dsl/internal/units", "dsl/internal/symbols",
+		"dsl/internal/eval", "dsl/internal/resolve", "dsl/internal/declare", "dsl/internal/parts",
+		"dsl/internal/nodes", "dsl/internal/operations", "dsl/internal/require", "dsl/internal/lint",
+	},
+	"dsl/internal/dsltest":     {"dsl", "model"},
+	"dsl/internal/integration": {},
+
+	// The simulator, from the bottom up.
+	"montecarlo/internal/simtest":  {"dsl", "model", "model/dist"},
+	"montecarlo/internal/random":   {"model", "model/dist"},
+	"montecarlo/internal/stats":    {"model"},
+	"montecarlo/internal/graph":    {"model"},
+	"montecarlo/internal/engine":   {"model", "model/dist", "montecarlo/internal/graph", "montecarlo/internal/random", "montecarlo/internal/stats"},
+	"montecarlo/internal/sampling": {"model", "model/dist", "montecarlo/internal/engine", "montecarlo/internal/graph", "montecarlo/internal/random", "montecarlo/internal/stats"},
+	"montecarlo/internal/timeline": {"model", "montecarlo/internal/engine", "montecarlo/internal/random", "montecarlo/internal/sampling", "montecarlo/internal/stats"},
+	"montecarlo":                   {"model", "montecarlo/internal/..."},
+
+	// The layers of cmd/internal, from the bottom up.
+	"cmd/internal/words/...": {"model", "cmd/internal/words/..."},
+
+	"cmd/internal/words/typed": {"model/encoding/textfile"},
+
+	"cmd/internal/judge": {"model", "cmd/internal/words/..."},
+
+	"cmd/internal/input/compiled": {"dsl", "dsl/edit", "model", "cmd/internal/words/..."},
+	"cmd/internal/input/load":     {"dsl/...", "model", "model/encoding/...", "cmd/internal/input/compiled", "cmd/internal/words/..."},
+	// Only the commands may import these two, so that HCL stays out of the library and out of the browser.
+	"cmd/internal/input/tfconfig":  {"model", "model/encoding/textfile"},
+	"cmd/internal/input/terraform": {"model", "model/encoding/topology", "cmd/internal/input/tfconfig", "cmd/internal/words/..."},
+	// Only the commands may import prometheus, which is the one package that contacts a server.
+	"cmd/internal/input/prometheus": {"model", "model/encoding/...", "model/history", "cmd/internal/input/traffic", "cmd/internal/words/..."},
+	"cmd/internal/input/traffic":    {"model/history"},
+	"cmd/internal/input/slo": {
+		"dsl", "dsl/draft", "model", "model/encoding/yaml", "cmd/internal/input/compiled", "cmd/internal/words/...",
+	},
+	"cmd/internal/input/fitted": {
+		"dsl", "dsl/draft", "dsl/syntax", "model", "model/figures", "model/history", "cmd/internal/words/...",
+	},
+
+	// No package of this group may import an engine, except as engineCallers says. None may import load, because the
+	// analysis also runs in browsers, which need no importers.
+	"cmd/internal/analyze":             {"dsl", "dsl/edit", "model", "cmd/internal/analyze/...", "cmd/internal/input/compiled", "cmd/internal/judge", "cmd/internal/words/..."},
+	"cmd/internal/analyze/answer":      {"model", "model/dist", "model/bdd", "model/markov", "cmd/internal/analyze/latency", "cmd/internal/judge", "cmd/internal/words/..."},
+	"cmd/internal/analyze/improve":     {"model", "cmd/internal/analyze/answer", "cmd/internal/judge", "cmd/internal/words/..."},
+	"cmd/internal/analyze/gate":        {"model", "cmd/internal/judge", "cmd/internal/words/..."},
+	"cmd/internal/analyze/latency":     {"model", "model/dist"},
+	"cmd/internal/analyze/pitfall":     {"dsl", "model", "model/dist", "cmd/internal/analyze/answer", "cmd/internal/analyze/pitfall/reading", "cmd/internal/words/..."},
+	"cmd/internal/analyze/replay":      {"dsl/syntax", "model", "model/dist", "model/history", "cmd/internal/words/..."},
+	"cmd/internal/analyze/uncertainty": {"model"},
+
+	"cmd/internal/analyze/pitfall/reading": {"dsl", "dsl/syntax", "model", "model/dist", "cmd/internal/input/compiled", "cmd/internal/words/..."},
+
+	"cmd/internal/output/chart":   {"model", "cmd/internal/words/..."},
+	"cmd/internal/output/graph":   {"model", "cmd/internal/words/..."},
+	"cmd/internal/output/diagram": {"model", "cmd/internal/output/chart", "cmd/internal/output/graph", "cmd/internal/words/..."},
+	"cmd/internal/output/layout":  {"model", "cmd/internal/words/..."},
+	"cmd/internal/output/verdict": {"model", "cmd/internal/judge", "cmd/internal/words/..."},
+	"cmd/internal/output/plots":   {"model", "cmd/internal/output/chart", "cmd/internal/output/verdict", "cmd/internal/judge", "cmd/internal/words/..."},
+	"cmd/internal/output/excerpt": {"model", "cmd/internal/output/layout", "cmd/internal/words/..."},
+
+	// The result of eval, and the outputs that build on it.
+	"cmd/internal/output/report": {
+		"model", "cmd/internal/output/layout", "cmd/internal/output/verdict", "cmd/internal/judge",
+		"cmd/internal/words/...",
+	},
+	"cmd/internal/output/report/listings": {
+		"model", "model/figures", "cmd/internal/output/layout", "cmd/internal/output/report",
+		"cmd/internal/words/...",
+	},
+	"cmd/internal/output/report/events": {
+		"model", "cmd/internal/output/layout", "cmd/internal/output/report", "cmd/internal/words/...",
+	},
+	"cmd/internal/output/report/sweeps": {
+		"model", "cmd/internal/output/layout", "cmd/internal/output/report", "cmd/internal/output/verdict",
+		"cmd/internal/output/chart", "cmd/internal/output/plots", "cmd/internal/words/...",
+	},
+	"cmd/internal/output/report/explained": {
+		"model", "cmd/internal/output/layout", "cmd/internal/output/report", "cmd/internal/output/verdict",
+		"cmd/internal/words/...",
+	},
+	"cmd/internal/output/report/plans": {
+		"model", "cmd/internal/output/layout", "cmd/internal/output/report", "cmd/internal/output/report/explained",
+		"cmd/internal/output/chart", "cmd/internal/output/plots", "cmd/internal/judge", "cmd/internal/words/...",
+	},
+	"cmd/internal/output/report/checks": {
+		"model", "cmd/internal/output/layout", "cmd/internal/output/report", "cmd/internal/output/verdict",
+		"cmd/internal/words/...",
+	},
+	"cmd/internal/output/report/diffs": {
+		"model", "cmd/internal/output/layout", "cmd/internal/output/report", "cmd/internal/output/report/checks",
+		"cmd/internal/output/verdict", "cmd/internal/judge", "cmd/internal/words/...",
+	},
+	"cmd/internal/output/report/webpage": {
+		"model", "cmd/internal/output/layout", "cmd/internal/output/report", "cmd/internal/output/report/checks",
+		"cmd/internal/output/report/explained", "cmd/internal/output/report/plans", "cmd/internal/output/verdict",
+		"cmd/internal/output/chart", "cmd/internal/words/...",
+	},
+	"cmd/internal/output/report/reporttest": {"model"},
+
+	"cmd/internal/output/render": {"cmd/internal/output/layout", "cmd/internal/output/report/..."},
+	"cmd/internal/output/present": {
+		"dsl", "dsl/draft", "model", "model/encoding/topology", "model/history", "cmd/internal/output/...",
+		"cmd/internal/analyze", "cmd/internal/analyze/gate", "cmd/internal/analyze/replay",
+		"cmd/internal/input/compiled", "cmd/internal/input/traffic", "cmd/internal/words/...",
+	},
+
+	"cmd/internal/editor/live":  {"dsl", "model", "cmd/internal/output/graph", "cmd/internal/output/verdict", "cmd/internal/judge", "cmd/internal/analyze", "cmd/internal/input/compiled", "cmd/internal/words/..."},
+	"cmd/internal/editor/watch": {"dsl", "dsl/syntax", "cmd/internal/editor/live"},
+	"cmd/internal/editor/lsp":   {"dsl", "dsl/syntax", "model", "cmd/internal/analyze/answer", "cmd/internal/words/..."},
+
+	"cmd/internal/cli/build":    {},
+	"cmd/internal/cli/disk":     {},
+	"cmd/internal/cli/exit":     {},
+	"cmd/internal/cli/flagtype": {"dsl", "model", "cmd/internal/cli/exit", "cmd/internal/words/..."},
+	"cmd/internal/cli": {
+		"dsl", "model", "model/encoding/...", "cmd/internal/cli/...", "cmd/internal/output/...",
+		"cmd/internal/analyze", "cmd/internal/analyze/replay", "cmd/internal/input/compiled",
+		"cmd/internal/input/load", "cmd/internal/words/...",
+	},
+	// No group of commands may import another. None may import disk, because cli guards every write.
+	"cmd/internal/commands/...": {
+		"dsl/...", "model", "model/encoding/...", "model/figures", "model/history", "cmd/internal/cli",
+		"cmd/internal/cli/build", "cmd/internal/cli/exit", "cmd/internal/cli/flagtype", "cmd/internal/editor/...",
+		"cmd/internal/output/...", "cmd/internal/analyze", "cmd/internal/analyze/gate", "cmd/internal/analyze/replay",
+		"cmd/internal/input/...", "cmd/internal/words/...",
+	},
+	"cmd/internal/commands": {"cmd/internal/cli", "cmd/internal/cli/build", "cmd/internal/commands/..."},
+
+	// The library must not import a package that draws or prints.
+	"cmd/analysis": {
+		"model", "cmd/internal/analyze", "cmd/internal/analyze/answer", "cmd/internal/input/compiled",
+		"cmd/internal/input/load", "cmd/internal/words/failure",
+	},
+	"cmd":                          {"cmd/internal/commands"},
+	"cmd/analysis/testdata/client": {"cmd/analysis"},
+	"cmd/nines":                    {"cmd"},
+	"cmd/internal/integration/...": {"cmd"},
+	"cmd/page":                     {"cmd/internal/editor/watch"},
+	"cmd/page/engine":              {"dsl", "cmd/internal/editor/live"},
+	"testdata/released/...":        {"dsl/...", "model/...", "montecarlo", "cmd/analysis"}, // what users may import
+}
+
+// engineCallers lists the packages and files of the commands that may import the solver or the simulator. Package answer
+// chooses the engine and its limits for all results. The others serve the commands that ask for a simulation.
+var engineCallers = map[string][]string{
+	"cmd/internal/analyze/answer":      {"model/analytic", "montecarlo"},
+	"cmd/internal/analyze/replay":      {"montecarlo"},
+	"cmd/internal/analyze/simulate.go": {"montecarlo"},
+	"cmd/internal/analyze/verify.go":   {"montecarlo"},
+}
+
+// engine lists the packages below model/analytic/internal from the bottom up. Each row has the other packages of the
+// solver that the package may import.
+var engine = [][2]string{
+	{"lists", ""},
+	{"value", ""},
+	{"method", ""},
+	{"memo", ""},
+	{"environment", ""},
+	{"cells", ""},
+	{"process", "coupled memo renewal value"},
+	{"cache", "coupled environment memo process renewal"},
+	{"result", "value"},
+	{"structure", "conditional coupled faulttree cache cells memo method process result value mdd network renewal"},
+	{"longrun", "coupled cells environment memo method process result structure value renewal"},
+	{"attime", "process result structure value renewal"},
+	{"firstoutage", "cache coupled memo method process result structure value mdd renewal"},
+	{"budget", "cells coupled longrun process result structure value renewal"},
+	{"boolean", "faulttree renewal budget memo method result structure value"},
+	{"outside", "budget cells environment longrun memo process result structure renewal"},
+	{"failover", "copies cells memo method outside process structure value"},
+	{"tolerance", "outside result structure renewal"},
+	{"weekly", "budget longrun memo outside result structure value renewal"},
+	{"explain", "coupled budget failover longrun process result structure value renewal"},
+}
+
+// init adds the allowed imports of the solver's packages to mayImport, the table of what each package may import.
+func init() {
+	const internal = "model/analytic/internal/"
+	for _, row := range engine {
+		allowed := []string{"model", "model/dist", "model/bdd", "model/markov", "model/internal/...", internal + "lists"}
+		for _, name := range strings.Fields(row[1]) {
+			// A name is either a package from an earlier row, or a public package below model/analytic.
+			if _, below := mayImport[internal+name]; below {
+				allowed = append(allowed, internal+name)
+			} else {
+				allowed = append(allowed, "model/analytic/"+name)
+			}
+		}
+		mayImport[internal+row[0]] = allowed
+	}
+	for _, name := range strings.Fields("conditional copies coupled faulttree mdd network renewal") {
+		mayImport["model/analytic/"+name] = append(mayImport["model/analytic/"+name], internal+"lists", internal+"memo", internal+"value")
+	}
+}
+
+// TestImports checks the imports of all files, except tests, against mayImport, the table of which packages of this
+// module each package may import.
+func TestImports(t *testing.T) {
+	for file := range sources(t) {
+		if strings.HasSuffix(file, "_test.go") {
+			continue
+		}
+		pkg := path.Dir(file)
+		parsed, err := parser.ParseFile(token.NewFileSet(), filepath.Join(repo, file), nil, parser.ImportsOnly)
+		if err != nil {
+			t.Fatal(err)
+		}
+		allowed, known := rule(pkg)
+		if !known {
+			t.Errorf("%s: package %s is not in the import table", file, pkg)
+		}
+		allowed = slices.Concat(allowed, engineCallers[pkg], engineCallers[file])
+		for _, spec := range parsed.Imports {
+			imported, ours := strings.CutPrefix(strings.Trim(spec.Path.Value, `"`), "nines/")
+			if ours && !slices.ContainsFunc(allowed, func(pattern string) bool { return matches(pattern, imported) }) {
+				t.Errorf("%s: %s may not import %s", file, pkg, imported)
+			}
+		}
+	}
+}
+
+// rule returns the imports that the table mayImport allows for the package pkg, and whether the table covers pkg. An
+// exact match takes precedence over a pattern.
+func rule(pkg string) ([]string, bool) {
+	if allowed, ok := mayImport[pkg]; ok {
+		return allowed, true
+	}
+	for pattern, allowed := range mayImport {
+		if matches(pattern, pkg) {
+			return allowed, true
+		}
+	}
+	return nil, false
+}
+
+// matches reports whether pkg is the package pattern or, if pattern ends in "/...", is in that tree.
+func matches(pattern, pkg string) bool {
+	if tree, ok := strings.CutSuffix(pattern, "/..."); ok {
+		return pkg == tree || strings.HasPrefix(pkg, tree+"/")
+	}
+	return pattern == pkg
+}
