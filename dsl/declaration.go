@@ -41,7 +41,7 @@ func prefixedDeclarations(src *symbols.SourceFile, prefix string, seen map[strin
 		list = append(list, d)
 	}
 	for _, use := range usesIn(src.File.Statements) {
-		if used := src.Used[use.File.Value()]; used != nil {
+		if used := src.Used(use.File.Value()); used != nil {
 			list = append(list, prefixedDeclarations(used, prefix+use.Name.Text+".", seen)...)
 		}
 	}

@@ -20,8 +20,8 @@ type SourceFile struct {
 	File *syntax.File
 	Errs []syntax.Error
 
-	reading sync.Mutex             // guards Used
-	Used    map[string]*SourceFile // the files that it uses, by the path written after `use`
+	reading sync.Mutex             // guards used
+	used    map[string]*SourceFile // the files that it uses, by the path written after `use`
 }
 
 // An Opener reads the file that the model from refers to by name. found is its name in positions.
@@ -46,7 +46,7 @@ const ModelExtension = ".nines"
 func (src *SourceFile) OpenUsed(name string, open Opener) (*SourceFile, error) {
 	src.reading.Lock()
 	defer src.reading.Unlock()
-	if used := src.Used[name]; used != nil {
+	if used := src.used[name]; used != nil {
 		return used, nil
 	}
 	if open == nil {
@@ -56,11 +56,18 @@ func (src *SourceFile) OpenUsed(name string, open Opener) (*SourceFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	if src.Used == nil {
-		src.Used = map[string]*SourceFile{}
+	if src.used == nil {
+		src.used = map[string]*SourceFile{}
 	}
-	src.Used[name] = ParseFile(found, text)
-	return src.Used[name], nil
+	src.used[name] = ParseFile(found, text)
+	return src.used[name], nil
+}
+
+// Used returns the file that src refers to by name, or nil if OpenUsed has not read it.
+func (src *SourceFile) Used(name string) *SourceFile {
+	src.reading.Lock()
+	defer src.reading.Unlock()
+	return src.used[name]
 }
 
 // Find returns the source of the named file among src and the files that it uses, or nil.
@@ -68,7 +75,7 @@ func (src *SourceFile) Find(file string) *SourceFile {
 	usedBy := func(user *SourceFile) []*SourceFile {
 		user.reading.Lock()
 		defer user.reading.Unlock()
-		return slices.Collect(maps.Values(user.Used))
+		return slices.Collect(maps.Values(user.used))
 	}
 	for other := range walk.Reachable([]*SourceFile{src}, usedBy) {
 		if other.Name == file {
