@@ -14,7 +14,7 @@ import (
 // affected components, so the writer must first separate them again.
 
 // withoutShocks returns s with the failures of each part restored to what they were before shocks and common causes
-// were applied. It is the inverse of applyShocks in package dsl, and does not modify s.
+// were applied. It is the inverse of ApplyShocks in the compiler, and does not modify s.
 func withoutShocks(s *model.System) *model.System {
 	isCommonCause := func(p model.Part) bool { return p.Kind == model.CommonCause }
 	if len(s.Shocks) == 0 && !slices.ContainsFunc(s.Parts, isCommonCause) {

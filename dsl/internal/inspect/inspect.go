@@ -1,5 +1,5 @@
-// Package inspect answers the questions about syntax nodes that several stages of the compiler ask. It looks up no
-// names and evaluates nothing.
+// Package inspect answers the compiler's questions about syntax nodes and model text. It looks up no names and
+// evaluates nothing.
 package inspect
 
 import (

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"nines/dsl"
+	"nines/dsl/internal/dsltest"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/encoding/openpsa"
@@ -221,11 +222,7 @@ func loadWithFiles(t *testing.T, text string) *model.System {
 	open := func(_, name string) (dsl.File, error) {
 		return dsl.File{Name: name, Text: []byte(failureWords.Replace(usedFiles[name]))}, nil
 	}
-	sys, diagnostics := dsl.Load("m.nines", []byte(failureWords.Replace(text)), dsl.Options{Open: open})
-	if sys == nil {
-		t.Fatalf("%s\n%v", text, diagnostics)
-	}
-	return sys
+	return dsltest.Load(t, failureWords.Replace(text), dsl.Options{Open: open})
 }
 
 // outcomesOf solves a model, and simulates the measures that the solver leaves out.
