@@ -29,7 +29,7 @@ type meantRow struct {
 // These are the numbers of rows that may expect a diagnostic instead of the right value. Do not raise them.
 const (
 	maxMisread      = 4
-	maxMisreadTries = 6
+	maxMisreadTries = 4
 )
 
 // TestMeant evaluates models that were written the way a new user might write them. Each model's header gives the
