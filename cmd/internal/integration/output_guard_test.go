@@ -21,6 +21,7 @@ import (
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/disk"
 	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/commands"
 	"nines/model/modeltest"
 )
@@ -336,6 +337,22 @@ func TestWritesAreDeclared(t *testing.T) {
 		t.Run(w.line, func(t *testing.T) {
 			w.line = strings.Replace(w.line, "OUT", "missing/OUT", 1)
 			w.expect(t, exit.CodeInvalid, "the folder missing does not exist", nil)
+		})
+	}
+}
+
+// TestInputsAreDeclared checks that each flag of cli.DeclareInput gives its file to PlanWrites, which refuses to replace
+// it before any input is read.
+func TestInputsAreDeclared(t *testing.T) {
+	for _, c := range commands.Root(cli.NewProgram(nil, io.Discard, io.Discard)).Commands() {
+		c.Flags().VisitAll(func(flag *pflag.Flag) {
+			if _, isInput := flag.Annotations["input"]; !isInput {
+				return
+			}
+			must(t, flag.Value.Set("input.txt"))
+			if got := flagtype.Values(c.Flags(), flag.Name); !slices.Contains(got, "input.txt") {
+				t.Errorf("`%s --%s input.txt` declares the inputs %q", c.Name(), flag.Name, got)
+			}
 		})
 	}
 }

@@ -37,11 +37,30 @@ func (f *terraformFlags) bind(c *cobra.Command) {
 		f.variables = append(f.variables, variableFlag{text: assignment})
 		return nil
 	})
-	c.Flags().Func("var-file", "read Terraform variables from `FILE`", func(file string) error {
-		f.variables = append(f.variables, variableFlag{isFile: true, text: file})
-		return nil
-	})
+	c.Flags().Var(variableFiles{flags: f}, "var-file", "read Terraform variables from `FILE`")
 	cli.DeclareInput(c, "var-file")
+}
+
+// variableFiles is the value of --var-file.
+type variableFiles struct{ flags *terraformFlags }
+
+func (variableFiles) String() string { return "" }
+func (variableFiles) Type() string   { return "file" }
+
+func (v variableFiles) Set(file string) error {
+	v.flags.variables = append(v.flags.variables, variableFlag{isFile: true, text: file})
+	return nil
+}
+
+// GetSlice lists the files for cli.DeclareInput.
+func (v variableFiles) GetSlice() []string {
+	var files []string
+	for _, variable := range v.flags.variables {
+		if variable.isFile {
+			files = append(files, variable.text)
+		}
+	}
+	return files
 }
 
 // importTerraform drafts or updates a model from a root module or a plan.
