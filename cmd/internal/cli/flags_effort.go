@@ -1,13 +1,11 @@
 package cli
 
 import (
-	"math"
-	"time"
-
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/cli/flagtype"
+	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
@@ -61,11 +59,6 @@ func (f *DecideFlags) ApplyTo(a *analyze.Analyzer) analyze.DecideOptions {
 		SimulateAll: f.simulate,
 		OneFix:      f.OneFix,
 		Confidence:  f.confidence.Fraction(),
-		Time:        SecondsToDuration(f.time.Seconds),
+		Time:        quantity.SecondsToDuration(f.time.Seconds),
 	}
-}
-
-// SecondsToDuration converts s seconds to a time.Duration. It caps the result at about 146 years, to avoid overflow.
-func SecondsToDuration(s float64) time.Duration {
-	return time.Duration(min(s*float64(time.Second), math.MaxInt64/2))
 }

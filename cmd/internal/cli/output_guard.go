@@ -83,8 +83,8 @@ func (d Destination) isHandwritten(read *load.Files) bool {
 	return err != nil || isModel && !d.IsOwn(text, base)
 }
 
-// Save writes a text to d, unless that would lose something.
-func (p *Program) Save(d Destination, text []byte) error {
+// save writes a text to d, unless that would lose something.
+func (p *Program) save(d Destination, text []byte) error {
 	if d.isEdit(p.Files) {
 		return p.editKeepingRecord(d, text)
 	}
@@ -155,7 +155,15 @@ func (p *Program) WriteTo(d Destination, text []byte) error {
 		p.warn(hint, "%s was not replaced, because the command stopped early.", d.File)
 		return nil
 	}
-	return cannotWrite(exit.NoHint, d.File, p.Save(d, text))
+	return cannotWrite(exit.NoHint, d.File, p.save(d, text))
+}
+
+// WriteCheckpoint saves the progress of unfinished work. A checkpoint is complete even after a stop, so it always
+// replaces the previous one. A timeout waits for the write.
+func (p *Program) WriteCheckpoint(d Destination, text []byte) error {
+	p.Writing.Lock()
+	defer p.Writing.Unlock()
+	return p.save(d, text)
 }
 
 // writeNumbered writes a result to a new file, such as STEM.EXT or STEM-2.EXT, and returns its name.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
@@ -43,7 +44,7 @@ func (p *Program) startLimits() {
 	// Soon after the first signal, stop catching signals, so that the next one kills the process.
 	afterEnd(ctx, signalDebounce, stop)
 	if p.Timeout.Seconds > 0 {
-		timed, cancel := context.WithTimeout(ctx, SecondsToDuration(p.Timeout.Seconds))
+		timed, cancel := context.WithTimeout(ctx, quantity.SecondsToDuration(p.Timeout.Seconds))
 		context.AfterFunc(lifetime, cancel)
 		ctx = timed
 	}

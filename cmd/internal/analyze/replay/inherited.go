@@ -3,8 +3,18 @@ package replay
 import (
 	"slices"
 
+	"nines/cmd/internal/words/quantity"
 	"nines/model"
+	"nines/model/history"
 )
+
+// RemoveInherited removes from a log the time that the hard dependencies in sys explain, alone or together. inModel
+// gives the model's spelling of each name.
+func RemoveInherited(log *history.History, sys *model.System, inModel map[string]string) []history.Inheritance {
+	needs := HardDependencies(sys, log.Components, inModel, false /* wholeArrays */)
+	joint := JointCauses(sys, log.Components, inModel, false /* wholeArrays */)
+	return log.RemoveExplained(needs, joint, quantity.SecondsToDuration(DefaultSlack))
+}
 
 // HardDependencies returns, for each of the names in a log, the other names whose outage by itself makes some of its
 // requests fail. inModel gives the model's spelling of each name. Of names that depend on each other, only the later

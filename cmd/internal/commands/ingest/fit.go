@@ -17,8 +17,6 @@ import (
 	"nines/cmd/internal/input/fitted"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/safe"
 	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/model"
@@ -215,21 +213,11 @@ func removeInherited(p *cli.Program, incidents *history.History, modelFile strin
 	if modelFile == "" {
 		return nil
 	}
-	text := p.Files.Texts[modelFile]
 	if sys == nil {
 		return []string{"Outages of dependencies may count twice, because the model has errors."}
 	}
-	inModel := draft.ModelNames(text, incidents.Components)
-	needs := replay.HardDependencies(sys, incidents.Components, inModel, false /* wholeArrays */)
-	joint := replay.JointCauses(sys, incidents.Components, inModel, false /* wholeArrays */)
-	var sentences []string
-	for _, i := range incidents.RemoveExplained(needs, joint, cli.SecondsToDuration(replay.DefaultSlack)) {
-		from := lists.Or(i.From)
-		sentences = append(sentences, safe.Text(fmt.Sprintf(
-			"Outages of %s, which %s needs, overlap %d of its %d incidents. That time counts only for %s.",
-			from, i.Component, i.Overlapping, i.Incidents, from)))
-	}
-	return sentences
+	inModel := draft.ModelNames(p.Files.Texts[modelFile], incidents.Components)
+	return present.InheritedOutages(replay.RemoveInherited(incidents, sys, inModel))
 }
 
 // readIncidents reads a table of incidents and shows its diagnostics. It returns an error if the table has errors, if

@@ -174,7 +174,7 @@ func runReplay(p *cli.Program, modelFile, faultsFile string, f *replayFlags) err
 	if err != nil {
 		return err
 	}
-	remarks, doubts := f.reviewTables(result)
+	remarks, doubts := present.ReviewTables(&f.options, result, f.observed)
 	inputNotes = append(inputNotes, doubts...)
 	p.ShowDiagnostics(slices.Concat(inputNotes, result.Notes), model.Warning)
 	if f.tolerance.IsSet() && result.Observed == nil {

@@ -2,13 +2,10 @@ package ingest
 
 import (
 	"cmp"
-	"slices"
 
 	"nines/cmd/internal/analyze/replay"
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/exit"
-	"nines/cmd/internal/output/present"
-	"nines/cmd/internal/words/safe"
 	"nines/model"
 	"nines/model/history"
 )
@@ -44,27 +41,6 @@ func readReplayTables(p *cli.Program, faultsFile string, sys *model.System, f *r
 		return nil, err
 	}
 	return append(faultNotes, observedNotes...), nil
-}
-
-// reviewTables returns how the tables of a replay were read, and the reasons to doubt that.
-func (f *replayFlags) reviewTables(r *replay.Result) (remarks []string, doubts []model.Diagnostic) {
-	o := &f.options
-	if o.Monitored != nil {
-		return nil, nil
-	}
-	to := r.From.Add(cli.SecondsToDuration(r.Length))
-	review := func(log *history.History) {
-		doubts = slices.Concat(doubts, log.Doubts(r.From, to), present.LogGaps(log, r.From, to))
-	}
-	review(o.Faults)
-	remarks = present.LogColumns(o.Faults)
-	if o.Outages != nil {
-		review(o.Outages)
-		for _, remark := range present.LogColumns(o.Outages) {
-			remarks = append(remarks, safe.Text(f.observed)+": "+remark)
-		}
-	}
-	return remarks, doubts
 }
 
 // readObservedFile reads the file of --observed into f.options, which must already hold the faults from faultsFile. It

@@ -8,7 +8,9 @@ import (
 	"path/filepath"
 
 	"nines/cmd/internal/cli"
+	"nines/cmd/internal/cli/build"
 	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/input/record"
 	"nines/cmd/internal/output/excerpt"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/safe"
@@ -39,19 +41,16 @@ func (s *simulation) runWithCheckpoints() error {
 type checkpointSaver struct {
 	simulation *simulation
 	file       string
-	checkpoint *record // the model and the flags; save adds the state
-	lastFailed bool    // the latest checkpoint could not be saved
+	checkpoint *record.Record // the model and the flags; save adds the state
+	lastFailed bool           // the latest checkpoint could not be saved
 }
 
 // save replaces the file with a checkpoint of the simulator's state. Of several failures in a row, it shows only the
 // first.
 func (c *checkpointSaver) save(state []byte) {
-	c.checkpoint.state = state
-	c.simulation.Writing.Lock() // makes a timeout wait until the write is complete
-	defer c.simulation.Writing.Unlock()
-	// A checkpoint is complete even after a stop, so it always replaces the previous one.
+	c.checkpoint.State = state
 	to := cli.Destination{File: c.file, Updates: c.simulation.resume}
-	err := c.simulation.Save(to, c.checkpoint.bytes())
+	err := c.simulation.WriteCheckpoint(to, c.checkpoint.Bytes())
 	if err != nil && !c.lastFailed {
 		c.simulation.showSaveError(c.file, err)
 	}
@@ -65,7 +64,7 @@ func (c *checkpointSaver) save(state []byte) {
 //   - There is no --resume.
 //   - Another version of nines wrote the checkpoint.
 //   - --resume and --checkpoint name the same file, and it does not exist yet.
-func (s *simulation) stateToResume(current *record) ([]byte, error) {
+func (s *simulation) stateToResume(current *record.Record) ([]byte, error) {
 	if s.resume == "" {
 		return nil, nil
 	}
@@ -73,24 +72,24 @@ func (s *simulation) stateToResume(current *record) ([]byte, error) {
 	if errors.Is(err, os.ErrNotExist) && filepath.Clean(s.resume) == filepath.Clean(s.checkpoint) {
 		return nil, nil
 	}
-	saved, err := readRecord(s.resume)
+	saved, err := record.Read(s.resume)
 	if err != nil {
 		return nil, err
 	}
-	if saved.Shard > 0 {
+	if !saved.IsCheckpoint() {
 		return nil, exit.Usage("Combine part files with `nines merge`.",
 			"Cannot resume: %s is a part file from --shard, not a checkpoint.", s.resume)
 	}
-	if difference := saved.difference(current); difference != "" {
+	if difference := saved.Difference(current); difference != "" {
 		return nil, exit.Usage("Resume with the model and the flags that you started with.",
 			"The checkpoint %s and this command describe different simulations: %s.", s.resume, difference)
 	}
-	if saved.otherVersion {
+	if !saved.IsFrom(build.Name()) {
 		fmt.Fprintf(s.Stderr, "The simulation starts over, because another version of nines wrote %s (%s).\n",
-			s.resume, safe.Text(saved.Version)) // Clean replaces control characters
+			s.resume, safe.Text(saved.Version))
 		return nil, nil
 	}
-	return saved.state, nil
+	return saved.State, nil
 }
 
 // showSaveError tells the user that a checkpoint could not be saved to a file.

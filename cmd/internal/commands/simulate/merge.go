@@ -3,16 +3,15 @@ package simulate
 import (
 	"fmt"
 	"maps"
-	"strconv"
 
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/cli"
-	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/cli/build"
+	"nines/cmd/internal/input/record"
 	"nines/cmd/internal/output/render"
 	"nines/cmd/internal/output/report"
-	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/safe"
 )
 
@@ -44,7 +43,7 @@ the runs. The part files contain the model, so you do not need it here.`,
 //
 // If another build of nines wrote any of the files, merge tells the user and runs the whole simulation again.
 func merge(p *cli.Program, files []string, out *cli.OutputFlags) error {
-	parts, err := readParts(files)
+	parts, err := record.ReadParts(files)
 	if err != nil {
 		return err
 	}
@@ -90,69 +89,17 @@ func restoreFlags(recorded map[string][]string) (*simulateFlags, error) {
 
 // combine returns the result of the simulation whose shards are in parts. If another build of nines wrote any part,
 // it tells the user and runs the whole simulation again.
-func (s *simulation) combine(parts []*record) (*analyze.Simulated, error) {
+func (s *simulation) combine(parts []*record.Record) (*analyze.Simulated, error) {
 	opts := s.options(s.analyzer.System)
 	var states [][]byte
 	for _, part := range parts {
-		if part.otherVersion {
+		if !part.IsFrom(build.Name()) {
 			fmt.Fprintf(s.Stderr, "The part files are from another version of nines (%s), "+
 				"so the whole simulation runs again.\nTo avoid that, write and merge them all with the same binary.\n",
-				safe.Text(part.Version)) // Clean replaces control characters
+				safe.Text(part.Version))
 			return s.analyzer.Simulate(s.Ctx, opts)
 		}
-		states = append(states, part.state)
+		states = append(states, part.State)
 	}
 	return s.analyzer.MergeShards(s.Ctx, opts, states)
-}
-
-// readParts reads the part files of a simulation, in any order, and checks that they are complete and belong together.
-func readParts(files []string) ([]*record, error) {
-	var parts []*record
-	fileOf := map[int]string{} // by the number of the shard
-	for _, file := range files {
-		r, err := readRecord(file)
-		switch {
-		case err != nil:
-			return nil, err
-		case r.isCheckpoint(): // A checkpoint has the same file format as a part file.
-			return nil, exit.Usage(
-				"To continue from it, add `--resume "+file+"` to the original `nines simulate` command.",
-				"%s is a checkpoint, not a part file.", file)
-		case fileOf[r.Shard] != "":
-			return nil, exit.Usage("List each shard only once.",
-				"%s and %s both contain shard %d.", fileOf[r.Shard], file, r.Shard)
-		}
-		fileOf[r.Shard] = file
-		parts = append(parts, r)
-		const hint = "Merge only part files that were written with the same model and flags."
-		if r.Shards != parts[0].Shards {
-			return nil, exit.Usage(hint, "%s is one of %d shards, but %s is one of %d.",
-				files[0], parts[0].Shards, file, r.Shards)
-		}
-		if what := parts[0].difference(r); what != "" {
-			return nil, exit.Usage(hint, "%s and %s are from different simulations: %s.", files[0], file, what)
-		}
-	}
-	if err := checkAllShardsPresent(parts[0].Shards, fileOf); err != nil {
-		return nil, err
-	}
-	return parts, nil
-}
-
-// checkAllShardsPresent checks that fileOf has a file for each shard from 1 to count. The error lists the missing
-// shards.
-func checkAllShardsPresent(count int, fileOf map[int]string) error {
-	var missing []string
-	for i := 1; i <= count; i++ {
-		if fileOf[i] == "" {
-			missing = append(missing, strconv.Itoa(i))
-		}
-	}
-	if missing == nil {
-		return nil
-	}
-	const listed = 10 // the most shard numbers in the message
-	hint := fmt.Sprintf("List all the part files. To create a missing one, run the simulation with `--shard %s/%d`.",
-		missing[0], count)
-	return exit.Usage(hint, "The simulation has %d shards. Missing: %s.", count, lists.Join(missing, listed))
 }

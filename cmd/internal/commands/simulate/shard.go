@@ -117,8 +117,8 @@ func (s *simulation) writeShard() error {
 	}
 	r.Shard = s.shard.index
 	r.Shards = s.shard.count
-	r.state = state
-	if err := s.Write(file, r.bytes()); err != nil {
+	r.State = state
+	if err := s.Write(file, r.Bytes()); err != nil {
 		return err
 	}
 	fmt.Fprintln(s.Stdout, file)

@@ -1,5 +1,5 @@
-// Package simulate has the commands simulate and merge. They share the format of checkpoints and part files, which
-// record the model and the flags of a simulation with its state.
+// Package simulate has the commands simulate and merge. They share their flags, because merge restores those of the
+// simulation from its part files.
 package simulate
 
 import (
@@ -10,12 +10,15 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/cli"
+	"nines/cmd/internal/cli/build"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/cli/flagtype"
+	"nines/cmd/internal/input/record"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/render"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
@@ -98,7 +101,7 @@ func (f *simulateFlags) options(sys *model.System) analyze.SimulateOptions {
 	return analyze.SimulateOptions{
 		Runs:       f.runs,
 		Until:      f.until.Fraction(),
-		Time:       cli.SecondsToDuration(f.time.Seconds),
+		Time:       quantity.SecondsToDuration(f.time.Seconds),
 		Horizon:    f.horizon.Seconds,
 		Method:     analyze.SimulationMethod(f.method.Value),
 		At:         f.At.Seconds,
@@ -234,4 +237,14 @@ func (s *simulation) writeResult(found *analyze.Simulated) error {
 			"The results are less precise than requested: %s.", r.Simulation.Unfinished)
 	}
 	return nil
+}
+
+// record returns what a checkpoint or part file stores about the simulation: the build of nines, the paths and texts
+// of the model, and the values of the flags that the result depends on. The caller adds the simulator's state.
+func (s *simulation) record() *record.Record {
+	flags := map[string][]string{}
+	for _, name := range record.FlagNames {
+		flags[name] = flagtype.Values(s.flags, name)
+	}
+	return &record.Record{Version: build.Name(), Files: s.analyzer.Paths, Texts: s.Files.Texts, Flags: flags}
 }

@@ -1,4 +1,5 @@
-// Package slo reads the service level objectives in the files of Sloth, Pyrra and OpenSLO.
+// Package slo reads the service level objectives in the files of Sloth, Pyrra and OpenSLO. A [Matcher] adds them to
+// models as requirements.
 package slo
 
 import (

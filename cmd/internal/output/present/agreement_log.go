@@ -28,7 +28,7 @@ type LogOptions struct {
 func AgreementWithLog(log *history.History, fit *history.Fit, o LogOptions) *Agreement {
 	sys := o.System
 	a := &Agreement{Measured: listings.Measured{Source: o.File, From: fit.From, To: fit.To}}
-	a.Remarks = LogColumns(log)
+	a.Remarks = logColumns(log)
 	_, declared := draft.WithTargets(o.Text, fit.Unshared)
 	isAbsent := func(name string) bool { return sys != nil && declared[name] == "" }
 	if unshared := slices.DeleteFunc(slices.Clone(fit.Unshared), isAbsent); len(unshared) > 0 {

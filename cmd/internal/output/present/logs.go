@@ -2,8 +2,10 @@ package present
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
+	"nines/cmd/internal/analyze/replay"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
@@ -11,10 +13,43 @@ import (
 	"nines/model/history"
 )
 
-// This file has what `nines fit` and `nines replay` both say about a table.
+// This file has what `nines fit` and `nines replay` say about their tables.
 
-// LogColumns returns the remark that says which columns of a table were used, or nil if no row has a time.
-func LogColumns(log *history.History) []string {
+// ReviewTables returns how the tables of a replay were read, and the reasons to doubt that. observedFile is the name of
+// the table in o.Outages.
+func ReviewTables(o *replay.Options, r *replay.Result, observedFile string) (remarks []string, doubts []model.Diagnostic) {
+	if o.Monitored != nil {
+		return nil, nil
+	}
+	to := r.From.Add(quantity.SecondsToDuration(r.Length))
+	review := func(log *history.History) {
+		doubts = slices.Concat(doubts, log.Doubts(r.From, to), LogGaps(log, r.From, to))
+	}
+	review(o.Faults)
+	remarks = logColumns(o.Faults)
+	if o.Outages != nil {
+		review(o.Outages)
+		for _, remark := range logColumns(o.Outages) {
+			remarks = append(remarks, safe.Text(observedFile)+": "+remark)
+		}
+	}
+	return remarks, doubts
+}
+
+// InheritedOutages returns a sentence for each component whose incidents overlap those of its hard dependencies.
+func InheritedOutages(found []history.Inheritance) []string {
+	var sentences []string
+	for _, i := range found {
+		from := lists.Or(i.From)
+		sentences = append(sentences, safe.Text(fmt.Sprintf(
+			"Outages of %s, which %s needs, overlap %d of its %d incidents. That time counts only for %s.",
+			from, i.Component, i.Overlapping, i.Incidents, from)))
+	}
+	return sentences
+}
+
+// logColumns returns the remark that says which columns of a table were used, or nil if no row has a time.
+func logColumns(log *history.History) []string {
 	if columns := log.Columns(); columns != "" {
 		return []string{safe.Text(columns)}
 	}

@@ -1,8 +1,9 @@
 // Package present turns the results of package analyze into the reports and pictures that the commands write.
 //
 // Most functions only copy typed results into the structs of package report and its subpackages. Charts, diagrams,
-// sweeps and the HTML report ask an Analyzer for the results that they show. The package writes no files and prints
-// nothing.
+// sweeps and the HTML report ask an Analyzer for the results that they show. So do the comparison of a fitted or
+// imported model with its data ([Agreement]), and the ranking of an import's open questions. The package writes no
+// files and prints nothing.
 package present
 
 import (

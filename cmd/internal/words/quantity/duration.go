@@ -3,6 +3,7 @@ package quantity
 import (
 	"math"
 	"strconv"
+	"time"
 
 	"nines/model"
 )
@@ -88,4 +89,9 @@ func Period(seconds float64) string {
 		}
 	}
 	return Duration(seconds)
+}
+
+// SecondsToDuration converts s seconds to a time.Duration. It caps the result at about 146 years, to avoid overflow.
+func SecondsToDuration(s float64) time.Duration {
+	return time.Duration(min(s*float64(time.Second), math.MaxInt64/2))
 }

@@ -436,7 +436,7 @@ func (e *sharedEffect) block(names []string, limit, width int) layout.Block {
 	if layout.LineWidth(widths) > width {
 		const changeColumn = 3
 		for _, row := range t.Rows {
-			row[changeColumn] = "" // withCaption drops the empty column
+			row[changeColumn] = "" // WithCaption drops the empty column
 		}
 	}
 	return t.WithCaption(caption)

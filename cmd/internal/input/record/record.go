@@ -1,4 +1,6 @@
-package simulate
+// Package record reads and encodes the saved states of simulations: checkpoints, and the part files of shards. It reads
+// the formats of all earlier releases.
+package record
 
 import (
 	"bytes"
@@ -12,47 +14,38 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/cmd/internal/cli/build"
-	"nines/cmd/internal/cli/exit"
-	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/words/failure"
 )
 
-// A record is the saved state of a simulation. It is either a checkpoint or a part file, which holds one shard. It has
+// A Record is the saved state of a simulation. It is either a checkpoint or a part file, which holds one shard. It has
 // everything that the result depends on, including the source of the model, so it can be used on any machine.
-type record struct {
+type Record struct {
 	Version string              `json:"nines"`  // the build that wrote it; see build.Name
 	Files   []string            `json:"files"`  // the paths of the model, as the user gave them
 	Texts   map[string][]byte   `json:"texts"`  // the content of each file that was read, by path
-	Flags   map[string][]string `json:"flags"`  // the values of recordedFlags, by name
+	Flags   map[string][]string `json:"flags"`  // the values of FlagNames, by name
 	Shard   int                 `json:"shard"`  // counts from 1; 0 in a checkpoint
 	Shards  int                 `json:"shards"` // the total number of shards; 0 in a checkpoint
+	State   []byte              `json:"-"`      // the simulator's encoded state
 
-	state        []byte // the simulator's encoded state
-	otherVersion bool   // another build of nines wrote it, so its state cannot be used
+	hasOldFormat bool
 }
 
-// isCheckpoint reports whether r is a checkpoint rather than a part file.
-func (r *record) isCheckpoint() bool { return r.Shard == 0 }
+// IsCheckpoint reports whether r is a checkpoint rather than a part file.
+func (r *Record) IsCheckpoint() bool { return r.Shard == 0 }
 
-// recordedFlags are the flags of simulate that the result depends on.
-var recordedFlags = []string{
+// IsFrom reports whether the named build of nines wrote r. No other build can use its state.
+func (r *Record) IsFrom(build string) bool { return !r.hasOldFormat && r.Version == build }
+
+// FlagNames are the flags of simulate that the result depends on.
+var FlagNames = []string{
 	"set", "scenario", "system", "mission", "at", "horizon", "method", "window", "runs", "until", "confidence", "seed",
 }
 
-// record returns what a checkpoint or part file stores about the simulation: the build of nines, the paths and texts
-// of the model, and the values of the flags that the result depends on. The caller adds the simulator's state.
-func (s *simulation) record() *record {
-	r := &record{Version: build.Name(), Files: s.analyzer.Paths, Texts: s.Files.Texts, Flags: map[string][]string{}}
-	for _, name := range recordedFlags {
-		r.Flags[name] = flagtype.Values(s.flags, name)
-	}
-	return r
-}
-
-// difference describes the first difference between the simulations of two checkpoints or part files, as a clause that
+// Difference describes the first difference between the simulations of two checkpoints or part files, as a clause that
 // calls r "the first" and other "the second". It returns "" if they are the same simulation.
-func (r *record) difference(other *record) string {
+func (r *Record) Difference(other *Record) string {
 	switch {
 	case !slices.Equal(r.Files, other.Files):
 		return fmt.Sprintf("the model is %s in the first and %s in the second",
@@ -60,7 +53,7 @@ func (r *record) difference(other *record) string {
 	case !maps.EqualFunc(r.Texts, other.Texts, bytes.Equal):
 		return "the model, or a file that it reads, was edited in between"
 	}
-	for _, name := range recordedFlags {
+	for _, name := range FlagNames {
 		if slices.Equal(r.Flags[name], other.Flags[name]) {
 			continue
 		}
@@ -71,69 +64,69 @@ func (r *record) difference(other *record) string {
 	return ""
 }
 
-// The first line of a record's file is recordPrefix followed by the number of the format.
+// The first line of a record's file is prefix followed by the number of the format.
 const (
-	recordPrefix = "nines record "
-	recordFormat = 4
+	prefix        = "nines record "
+	currentFormat = 4
 )
 
-// bytes returns the content of a checkpoint or part file, which has this layout:
+// Bytes returns the content of a checkpoint or part file, which has this layout:
 //
 //	nines record 4
 //	<SHA-256 checksum of the rest>
 //	<r as JSON>
 //	<the simulator's state>
-func (r *record) bytes() []byte {
+func (r *Record) Bytes() []byte {
 	header, err := json.Marshal(r)
 	if err != nil {
 		panic(err) // Numbers and strings can always be encoded.
 	}
-	body := slices.Concat(header, []byte("\n"), r.state)
-	start := fmt.Appendf(nil, "%s%d\n%x\n", recordPrefix, recordFormat, sha256.Sum256(body))
+	body := slices.Concat(header, []byte("\n"), r.State)
+	start := fmt.Appendf(nil, "%s%d\n%x\n", prefix, currentFormat, sha256.Sum256(body))
 	return append(start, body...)
 }
 
-// readRecord reads a part file or a checkpoint in the current format or an older one. It returns an error if the file
+// Read reads a part file or a checkpoint in the current format or an older one. It returns an error if the file
 // is not a record, has a newer format, or is damaged.
-func readRecord(file string) (*record, error) {
+func Read(file string) (*Record, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, load.Unreadable(file, err)
 	}
-	text, isRecord := bytes.CutPrefix(text, []byte(recordPrefix))
+	text, isRecord := bytes.CutPrefix(text, []byte(prefix))
 	if !isRecord {
-		return nil, exit.Usage("Use a file written by `nines simulate` with --shard or --checkpoint.",
+		return nil, failure.Invalid("Use a file written by `nines simulate` with --shard or --checkpoint.",
 			"%s is not a part file or a checkpoint of a simulation.", file)
 	}
 	formatText, text, _ := bytes.Cut(text, []byte("\n"))
 	format, err := strconv.Atoi(string(formatText))
 	if err != nil || format < 1 {
-		return nil, exit.Usage("Run the simulation that wrote it again.",
+		return nil, failure.Invalid("Run the simulation that wrote it again.",
 			"%s is damaged: its first line has no valid format number.", file)
 	}
-	if format > recordFormat {
-		return nil, exit.Usage("Upgrade nines to read it.",
+	if format > currentFormat {
+		return nil, failure.Invalid("Upgrade nines to read it.",
 			"%s was written by a newer version of nines. It has format %.20s, and this version reads formats 1 to %d.",
-			file, formatText, recordFormat)
+			file, formatText, currentFormat)
 	}
 
-	r, ok := decodeRecord(text, format)
+	r, ok := decode(text, format)
 	if !ok {
-		return nil, exit.Usage("Run the simulation that wrote it again.",
+		return nil, failure.Invalid("Run the simulation that wrote it again.",
 			"%s is damaged: its checksum does not match.", file)
 	}
 	return r, nil
 }
 
-// decodeRecord decodes what follows the first line of a record's file: the checksum, the JSON and the simulator's
+// decode decodes what follows the first line of a record's file: the checksum, the JSON and the simulator's
 // state. format is the number from that first line. ok is false if the text is damaged.
-func decodeRecord(text []byte, format int) (r *record, ok bool) {
+func decode(text []byte, format int) (r *Record, ok bool) {
 	checksum, body, _ := bytes.Cut(text, []byte("\n"))
 	if fmt.Sprintf("%x", sha256.Sum256(body)) != string(checksum) {
 		return nil, false
 	}
 	header, state, _ := bytes.Cut(body, []byte("\n"))
-	r = &record{state: state}
+	r = &Record{State: state}
 	if err := json.Unmarshal(header, r); err != nil {
 		return nil, false
 	}
@@ -142,12 +135,12 @@ func decodeRecord(text []byte, format int) (r *record, ok bool) {
 			return nil, false
 		}
 	}
-	r.otherVersion = format < recordFormat || r.Version != build.Name()
+	r.hasOldFormat = format < currentFormat
 	return r, true
 }
 
 // readVersion1 sets r.Flags from the JSON header of format 1, which had a field for each flag.
-func (r *record) readVersion1(header []byte) error {
+func (r *Record) readVersion1(header []byte) error {
 	var old struct {
 		Set        map[string]any
 		Scenario   string

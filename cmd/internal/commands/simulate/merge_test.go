@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/build"
 	"nines/cmd/internal/cli/exit"
+	"nines/cmd/internal/input/record"
 )
 
 // TestOtherDevelopmentBuild changes the build in a part file and a checkpoint. Their states must not be used.
@@ -41,13 +42,13 @@ func TestOtherDevelopmentBuild(t *testing.T) {
 			t.Errorf("%s, with the same build: %s", command, messages)
 		}
 		for _, build := range []string{build.Version(), sameVersion} {
-			r, err := readRecord(file)
+			r, err := record.Read(file)
 			if err != nil {
 				t.Fatal(err)
 			}
 			r.Version = build
-			r.state = []byte("of no use to this build")
-			writeTestFile(t, file, string(r.bytes()))
+			r.State = []byte("of no use to this build")
+			writeTestFile(t, file, string(r.Bytes()))
 			if messages := run(command); !strings.Contains(messages, "another version of nines") {
 				t.Errorf("%s, with the build %q: %s", command, build, messages)
 			}
