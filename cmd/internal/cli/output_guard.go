@@ -158,8 +158,8 @@ func (p *Program) WriteTo(d Destination, text []byte) error {
 	return cannotWrite(exit.NoHint, d.File, p.save(d, text))
 }
 
-// WriteCheckpoint saves the progress of unfinished work. A checkpoint is complete even after a stop, so it always
-// replaces the previous one. A timeout waits for the write.
+// WriteCheckpoint saves the progress of unfinished work. Unlike WriteTo, it also replaces the file after a stop, because
+// a checkpoint is complete at any time. A timeout waits for the write.
 func (p *Program) WriteCheckpoint(d Destination, text []byte) error {
 	p.Writing.Lock()
 	defer p.Writing.Unlock()

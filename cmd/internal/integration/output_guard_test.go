@@ -341,8 +341,8 @@ func TestWritesAreDeclared(t *testing.T) {
 	}
 }
 
-// TestInputsAreDeclared checks that each flag of cli.DeclareInput gives its file to PlanWrites, which refuses to replace
-// it before any input is read.
+// TestInputsAreDeclared checks that each flag of cli.DeclareInput gives its file to PlanWrites, which refuses to
+// replace it before any input is read.
 func TestInputsAreDeclared(t *testing.T) {
 	for _, c := range commands.Root(cli.NewProgram(nil, io.Discard, io.Discard)).Commands() {
 		c.Flags().VisitAll(func(flag *pflag.Flag) {

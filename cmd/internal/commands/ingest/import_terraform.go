@@ -52,7 +52,7 @@ func (v variableFiles) Set(file string) error {
 	return nil
 }
 
-// GetSlice lists the files for cli.DeclareInput.
+// GetSlice lists the files, so that PlanWrites can protect them.
 func (v variableFiles) GetSlice() []string {
 	var files []string
 	for _, variable := range v.flags.variables {

@@ -35,7 +35,8 @@ type Record struct {
 // IsCheckpoint reports whether r is a checkpoint rather than a part file.
 func (r *Record) IsCheckpoint() bool { return r.Shard == 0 }
 
-// IsFrom reports whether the named build of nines wrote r. No other build can use its state.
+// IsFrom reports whether the named build of nines wrote r, in the current format. Only then can that build use its
+// state.
 func (r *Record) IsFrom(build string) bool { return !r.hasOldFormat && r.Version == build }
 
 // FlagNames are the flags of simulate that the result depends on.

@@ -17,7 +17,9 @@ import (
 
 // ReviewTables returns how the tables of a replay were read, and the reasons to doubt that. observedFile is the name of
 // the table in o.Outages.
-func ReviewTables(o *replay.Options, r *replay.Result, observedFile string) (remarks []string, doubts []model.Diagnostic) {
+func ReviewTables(
+	o *replay.Options, r *replay.Result, observedFile string,
+) (remarks []string, doubts []model.Diagnostic) {
 	if o.Monitored != nil {
 		return nil, nil
 	}
