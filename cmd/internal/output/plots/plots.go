@@ -190,13 +190,19 @@ func verdictColumn(outcomes []outcome) []string {
 // missTones is the legend of a chart that colors the services by their verdicts.
 var missTones = map[chart.Tone]string{chart.Alarming: "misses its SLO"}
 
-// JointStory returns the story that a chart of the designs tells.
+// JointStory returns the story that a chart of the designs tells. If the miss of a later design changes the subject, the
+// chart is about the service that has the requirement, as a diff is.
 func JointStory(list []Design) summary.Story {
 	var stories []summary.Story
 	for _, d := range list {
 		stories = append(stories, d.Story)
 	}
-	return summary.Joint(stories)
+	joint := summary.Joint(stories)
+	if missed := joint.Missed(); missed != nil && joint.Lead != stories[0].Lead {
+		joint.Lead = joint.ServiceOf(missed[0].Requirement)
+		joint.Services = lists.Unique(append([]string{joint.Lead}, joint.Services...))
+	}
+	return joint
 }
 
 // Alert returns the first thing that any chart of the designs says: which requirements they miss. For one design,
