@@ -129,6 +129,7 @@ func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained,
 			chosen = a.Headline()
 		}
 		_, helpers = partition(slices.Concat(names, helpers), chosen)
+		helpers = slices.DeleteFunc(helpers, func(name string) bool { return summary.IsComponent(a.System, name) })
 		names = chosen
 	case opts.Targets != nil:
 		names = opts.Targets

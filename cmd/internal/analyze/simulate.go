@@ -9,7 +9,6 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/montecarlo"
@@ -65,7 +64,7 @@ type Simulated struct {
 	Methods    []string                    // how the steady state was simulated
 	Risks      []summary.Risk              // of the availability SLOs, if windows were requested
 	Focused    map[string]*summary.Focused // see Evaluation
-	InDoubt    []model.Verdict             // on the requirements that a confidence interval in Results misses or straddles
+	Verdicts   []model.Verdict             // from the confidence intervals in Results, or from the structure
 	Converged  bool                        // false if a limit on runs or time ended it before the requested precision was reached
 }
 
@@ -130,7 +129,7 @@ func (a *Analyzer) newSimulated(
 		focused = a.simulatedFocuses(ctx, subjects, found.Results, verdicts, opts.Seed)
 	}
 	return &Simulated{
-		InDoubt:    a.inDoubt(verdicts),
+		Verdicts:   a.withOtherVerdicts(ctx, verdicts),
 		Focused:    focused,
 		Subjects:   subjects,
 		Risks:      risks,
@@ -158,14 +157,19 @@ func (a *Analyzer) judgeAverages(results []model.Result) (verdicts []model.Verdi
 	return verdicts
 }
 
-// inDoubt returns the verdicts that do not pass. It adds the requirements without a verdict, which would otherwise seem
-// to be met.
-func (a *Analyzer) inDoubt(verdicts []model.Verdict) []model.Verdict {
-	list := lists.Filter(verdicts, func(v model.Verdict) bool { return v.Status != model.Pass })
+// withOtherVerdicts returns a verdict on every requirement, given those on the averages. It decides the requirements that
+// follow from the structure of the model, and leaves the others undecided.
+func (a *Analyzer) withOtherVerdicts(ctx context.Context, averages []model.Verdict) (all []model.Verdict) {
 	for _, q := range a.Requirements() {
-		if !slices.ContainsFunc(verdicts, func(v model.Verdict) bool { return v.Requirement == q }) {
-			list = append(list, model.Verdict{Requirement: q, Status: model.Undecided, Reason: "not tested by simulate"})
+		v := model.Verdict{Requirement: q, Status: model.Undecided, Reason: "not tested by simulate"}
+		if i := slices.IndexFunc(averages, func(v model.Verdict) bool { return v.Requirement == q }); i >= 0 {
+			v = averages[i]
+		} else if found, isDecided := a.engines().DecideByStructure(ctx, a.System, q); isDecided {
+			settled := []model.Verdict{found}
+			a.release(outputs{verdicts: settled})
+			v = settled[0]
 		}
+		all = append(all, v)
 	}
-	return list
+	return all
 }

@@ -18,14 +18,14 @@ service store { runs pg }
 			name:       "instant failover",
 			model:      parts + "service app { needs store }\nslo app 99.99%",
 			fix:        "fix: add a second store.pg",
-			assumes:    "instant failover to what is added.",
+			assumes:    "instant failover to each added spare.",
 			conclusion: "add a second store.pg, assuming instant failover.",
 		},
 		{
 			name:       "two steps",
 			model:      parts + "service app { needs store, mq }\nslo app 99.99%",
 			fix:        "try first: add a second store.pg",
-			assumes:    "instant failover to what is added.",
+			assumes:    "instant failover to each added spare.",
 			conclusion: "add a second store.pg; add a second mq, assuming instant failover.",
 		},
 		{

@@ -111,7 +111,7 @@ func Simulated(a *analyze.Analyzer, s *analyze.Simulated) *report.Report {
 	if !r.FaultTree {
 		r.SetHeadline(a.Watched())
 		r.SetSummary(s.Subjects, s.Results)
-		r.InDoubt = report.NewRequirements(s.InDoubt, a.System)
+		r.Estimated = report.NewRequirements(s.Verdicts, a.System)
 		r.SetFocuses(s.Focused, s.Subjects.Lead, s.Simulation.Seed)
 	}
 	setSimulation(&r, s.Simulation)

@@ -120,6 +120,7 @@ func (r *Report) SetHeadline(chosen []string) {
 		if onlyLongOutages || t.Kind == "store" {
 			res.ViewOf = summary.ViewOf(r.System, t)
 		}
+		res.Component = summary.IsComponent(r.System, t.Name)
 		if slices.Contains(chosen, t.Name) {
 			h := newHeadlineService(r.System, t)
 			h.OnlyMachines = len(chosen) == 1 && summary.CountsOnlyMachines(r.System, t)
@@ -127,6 +128,7 @@ func (r *Report) SetHeadline(chosen []string) {
 		}
 	}
 	slices.SortFunc(r.Headline, func(a, b headlineService) int { return slices.Index(chosen, a.Name) - slices.Index(chosen, b.Name) })
+	r.SoleReplicas = summary.SoleReplicas(r.System)
 	r.Mission = summary.HasMission(r.System)
 	r.UncertainParams = summary.UncertainParams(r.System)
 }

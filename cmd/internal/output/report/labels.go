@@ -19,6 +19,7 @@ const MaxNames = 5
 func (r *Report) Names() *summary.Names {
 	if r.labels == nil {
 		r.labels = summary.NamesIn(r.System)
+		r.labels.AddSoleReplicas(r.SoleReplicas)
 		for i := range r.Results {
 			res := &r.Results[i]
 			r.labels.AddResult(res.Name, res.Title, res.causes())

@@ -260,7 +260,7 @@ func (r *Report) resultTable(columns []column) (t layout.Block) {
 			continue
 		}
 		kind := strings.ToUpper(res.Kind)
-		if r.OnlyComponents {
+		if r.OnlyComponents || res.Component {
 			kind = "COMPONENT"
 		}
 		if kind != previousKind {

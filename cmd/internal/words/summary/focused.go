@@ -147,8 +147,12 @@ func (x *Focused) ShareText(share model.Estimate) string {
 	case share.High < smallShare:
 		return "< 1 %"
 	case x.IsSimulated():
-		margin := max(share.Value-share.Low, share.High-share.Value)
-		return fmt.Sprintf("%.0f ± %.0f %%", 100*share.Value, max(1, math.Round(100*margin)))
+		percent := math.Round(100 * share.Value)
+		margin := max(1, math.Round(100*max(share.Value-share.Low, share.High-share.Value)))
+		if percent+margin > 100 {
+			return fmt.Sprintf("≥ %.0f %%", percent-margin)
+		}
+		return fmt.Sprintf("%.0f ± %.0f %%", percent, margin)
 	}
 	return quantity.Approx(fmt.Sprintf("%.0f %%", 100*share.Value))
 }

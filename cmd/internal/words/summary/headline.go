@@ -104,6 +104,12 @@ func servesUsers(sys *model.System, t model.Target) bool {
 	return t.Kind != "quorum"
 }
 
+// IsComponent reports whether the named target is a single component with a backup, whose kind is "standby".
+func IsComponent(sys *model.System, name string) bool {
+	p := sys.ProtectionOf(name)
+	return p != nil && p.Standby == model.None && len(p.Holders) == 1 && sys.Parts[p.Holders[0]].Name == name
+}
+
 // ViewOf returns the name of the target that t is a view of, or "" if t is not a view. For example, "db.read" and
 // "db.write" are views of the store "db". A target that counts only the long outages of a service is also a view.
 func ViewOf(sys *model.System, t model.Target) string {

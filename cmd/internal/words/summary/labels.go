@@ -85,6 +85,10 @@ func takesNumber(title string) bool {
 // labelOf returns the label for a declared or generated name. If title is "", it looks the title up.
 func (n *Names) labelOf(name, title string) label {
 	parsed := model.ParseName(name)
+	if stem := strings.TrimSuffix(parsed.Declared, "[1]"); n.isSole[stem] {
+		parsed.Declared = stem
+		name = parsed.String()
+	}
 	declared := parsed.Declared
 	general := anyIndex.ReplaceAllString(declared, "")
 	if title == "" {

@@ -15,6 +15,7 @@ type Names struct {
 	isSystem     map[string]bool   // by the same name
 	mayNotSwitch map[string]bool   // by the same name: it is a standby whose failovers can fail
 	groupOf      map[string]string // by the same name: the group or service that has created a replica
+	isSole       map[string]bool   // by the same name; see SoleReplicas
 
 	all      titleOwners
 	services titleOwners
@@ -41,6 +42,7 @@ func NamesIn(systems ...*model.System) *Names {
 		isSystem:     map[string]bool{},
 		groupOf:      map[string]string{},
 		mayNotSwitch: map[string]bool{},
+		isSole:       map[string]bool{},
 		all:          titleOwners{},
 		services:     titleOwners{},
 		top:          titleOwners{},
@@ -75,6 +77,27 @@ func NamesIn(systems ...*model.System) *Names {
 		}
 	}
 	return n
+}
+
+// SoleReplicas returns the replicas that need no number, because their group has no other of their kind.
+func SoleReplicas(sys *model.System) (names []string) {
+	isNumbered := map[string]bool{}
+	for i := range sys.Parts {
+		name := sys.Parts[i].Name
+		if stem, isFirst := strings.CutSuffix(name, "[1]"); isFirst && oneReplica.MatchString(name) {
+			names = append(names, stem)
+		} else if oneReplica.MatchString(name) {
+			isNumbered[model.Unindexed(name)] = true
+		}
+	}
+	return slices.DeleteFunc(names, func(stem string) bool { return isNumbered[stem] })
+}
+
+// AddSoleReplicas makes the labels of some replicas omit their number.
+func (n *Names) AddSoleReplicas(names []string) {
+	for _, name := range names {
+		n.isSole[name] = true
+	}
 }
 
 // AddResult records the titles of a service and of its causes. A stored result has no other titles.

@@ -324,7 +324,17 @@ func (r *Improved) SummaryBlock(p *model.Plan) layout.Block {
 	if hint := r.spareHint(p); hint != "" {
 		sentences = append(sentences, "No spare was tried: "+safe.Text(hint)+".")
 	}
-	return layout.Block{Caption: []string{report.NameWithTitle(p.Target) + ":", r.outcome(p)}, Footnotes: sentences}
+	caption := []string{report.NameWithTitle(p.Target) + ":", r.outcome(p)}
+	if r.missesOnlyOthers(p) {
+		caption[1] += ","
+		caption = append(caption, "but the model misses "+report.QuotedRequirements(p.StillMissed))
+	}
+	return layout.Block{Caption: caption, Footnotes: sentences}
+}
+
+// missesOnlyOthers reports whether the goal of p is met already, while requirements without any plan are missed.
+func (r *Improved) missesOnlyOthers(p *model.Plan) bool {
+	return p.Reached && p.Steps == nil && p.StillMissed != nil && r.Further == nil
 }
 
 // spareHint returns the summary.SpareHint for the largest cause that keeps a plan from its goal, or "".
@@ -348,6 +358,9 @@ func (r *Improved) requirementRemarks(p *model.Plan) (sentences []string) {
 		return sentences
 	case !judge.SeemsReached(p) && p.Breaks == nil && p.Steps != nil: // Such steps may break what is met today.
 		return append(sentences, "With "+theChanges(p)+", the model would also miss "+report.QuotedRequirements(missed)+".")
+	}
+	if r.missesOnlyOthers(p) {
+		return sentences
 	}
 	if p.Steps == nil && r.Further == nil { // The next step says where to find fixes.
 		return append(sentences, "The model misses "+report.QuotedRequirements(missed)+".")
@@ -451,7 +464,7 @@ func (r *Improved) searchRemarks(p *model.Plan) []string {
 			return []string{"Without changes, the result is too close to the limit to tell whether it meets the requirement."}
 		case len(p.Steps) > 0 && judge.MayBeMetAlready(p):
 			return []string{"Without changes, the downtime is too close to the budget to tell whether it meets the target."}
-		case len(p.Steps) > 1 && !p.Proven:
+		case len(p.Steps) > 2 && !p.Proven: // Every search tries the best change alone.
 			return []string{"The search was not exhaustive, so fewer changes may be enough."}
 		}
 		return nil

@@ -2,7 +2,7 @@
 <testsuites name="nines" tests="9" failures="3" errors="3">
   <testsuite name="shop.nines, scenario two a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%, pods = 2" tests="8" failures="3" errors="2" skipped="0" file="shop.nines">
     <testcase name="shop.availability &gt;= 99.99%" classname="shop.nines, scenario two a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%, pods = 2">
-      <failure message="99.9800 %. 1.75 h of downtime per year, 52.6 min over the error budget. Fix: add a second a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%, in zone[2] → 99.999900 %. Fixes assume instant failover to what is added." type="requirement"><![CDATA[require shop.availability >= 99.99%
+      <failure message="99.9800 %. 1.75 h of downtime per year, 52.6 min over the error budget. Fix: add a second a�[31m&lt;b&gt;|`x`�::error::]]&gt;,%, in zone[2] → 99.999900 %. Fixes assume instant failover to each added spare." type="requirement"><![CDATA[require shop.availability >= 99.99%
 99.9800 %
 1.75 h of downtime per year, 52.6 min over the error budget
 fix: add a second a�[31m<b>|`x`�::error::]]]]><![CDATA[>,%, in zone[2] → 99.999900 %
