@@ -192,7 +192,15 @@ func (s Style) WriteRequirements(b *strings.Builder, margin, detailMargin string
 	}
 	t, widths := t.Fitted(s.Width - len(margin))
 	for i, r := range list {
-		for _, line := range t.rowLines(t.Rows[i], widths) {
+		lines := t.rowLines(t.Rows[i], widths)
+		if whole := t.Rows[i][0]; Width(whole) > widths[0] && Width(margin+whole) <= s.Width { // Two wrapped texts would mix.
+			lines = []string{whole}
+			indent := strings.TrimPrefix(detailMargin, margin)
+			for _, line := range Wrap(r.MeasuredValue(), s.Width-len(detailMargin)) {
+				lines = append(lines, indent+line)
+			}
+		}
+		for _, line := range lines {
 			if rest, hasMark := strings.CutPrefix(line, r.Mark); hasMark {
 				line = s.SymbolColor(r.Mark, r.AtRisk).Render(r.Mark) + rest
 			}

@@ -128,7 +128,6 @@ func (r *Report) SetHeadline(chosen []string) {
 		}
 	}
 	slices.SortFunc(r.Headline, func(a, b headlineService) int { return slices.Index(chosen, a.Name) - slices.Index(chosen, b.Name) })
-	r.SoleReplicas = summary.SoleReplicas(r.System)
 	r.Mission = summary.HasMission(r.System)
 	r.UncertainParams = summary.UncertainParams(r.System)
 }

@@ -115,7 +115,8 @@ func WithShownCauses(sys *model.System, x *model.Explanation) *model.Explanation
 	return &shown
 }
 
-// JoinFailovers returns the causes with one entry for the triggers of each failover. It names the largest of them.
+// JoinFailovers returns the causes with one entry for the triggers of each failover. It names the largest of them,
+// and a close second.
 func JoinFailovers(causes []model.Cost, failovers []Failover) []model.Cost {
 	for _, f := range failovers {
 		isTrigger := func(c model.Cost) bool {
@@ -146,8 +147,17 @@ func (f Failover) asCause(triggers []model.Cost) model.Cost {
 	if above > 0 {
 		c.Low, c.High = c.Down-below, c.Down+above
 	}
-	main := cmp.Or(triggers[0].Title, model.Unindexed(triggers[0].Subject()))
-	kind := triggerLead + main
+	var main []string
+	for _, t := range triggers {
+		if IsCloseTo(t.Share, triggers[0].Share) {
+			main = append(main, cmp.Or(t.Title, model.Unindexed(t.Subject())))
+		}
+	}
+	main = lists.Unique(main)
+	kind := triggerLead + ": " + main[0]
+	if len(main) > 1 {
+		kind = triggerLead + "s: " + main[0] + ", " + main[1]
+	}
 	if !strings.Contains(strings.ToLower(cmp.Or(c.Title, c.Name)), "failover") {
 		kind = "failover time, " + kind
 	}
@@ -155,7 +165,10 @@ func (f Failover) asCause(triggers []model.Cost) model.Cost {
 	return c
 }
 
-const triggerLead = "top trigger: "
+// IsCloseTo reports whether a cause with the given share is so near the largest that naming only that one would mislead.
+func IsCloseTo(share, largest float64) bool { return share >= 0.8*largest }
+
+const triggerLead = "top trigger"
 
 // TopTrigger returns a text such as "top trigger: db" for a cause that JoinFailovers has added, and "" for any other.
 func TopTrigger(c model.Cost) string {

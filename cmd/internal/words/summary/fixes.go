@@ -43,6 +43,24 @@ func IsOverkill(x *model.Explanation, fix model.Improvement) bool {
 	return isAboutDowntime && NeedsProvider(fix) && fix.Saved < leastProviderSaving
 }
 
+// RepeatsFallback reports whether fix adds a fallback for a component that has one already, while another of the fixes
+// adds one behind that fallback. Both come to a third provider. sys may be nil.
+func RepeatsFallback(sys *model.System, fixes []model.Improvement, fix model.Improvement) bool {
+	if sys == nil || fix.Change != model.Fallback {
+		return false
+	}
+	isAbout := func(fix model.Improvement, node int) bool {
+		parts := sys.PartsBehind(node)
+		return fix.Change == model.Fallback && len(parts) == 1 && sys.Parts[parts[0]].Name == fix.Subject.Name
+	}
+	return slices.ContainsFunc(sys.Nodes, func(n model.Node) bool {
+		isBehind := func(other model.Improvement) bool {
+			return isAbout(other, n.Children[1]) && other.Saved >= (1-nearly)*fix.Saved
+		}
+		return n.Kind == model.Else && isAbout(fix, n.Children[0]) && slices.ContainsFunc(fixes, isBehind)
+	})
+}
+
 // Shortlist returns the indexes of up to limit fixes, in the order of CompareFixes. The fixes must be sorted by their
 // saving, the largest first. The three best are always on the list. For the other places, a wish such as half the repair
 // time counts with half its saving. A second provider, or a fix for a service that was not measured, is the last choice.

@@ -291,7 +291,7 @@ func (x *Focused) Shown() []Shown {
 }
 
 // FailoverReason returns a clause that says why no replica prevents the outages that a cause starts, if it is a member
-// of a standby whose failover takes time. Otherwise it returns "". sys may be nil.
+// of a standby or quorum whose failover takes time. Otherwise it returns "". sys may be nil.
 func FailoverReason(sys *model.System, cause model.Cost) string {
 	part := partOf(sys, cause)
 	if part == nil {
@@ -299,7 +299,9 @@ func FailoverReason(sys *model.System, cause model.Cost) string {
 	}
 	takesTime := func(d interface{ Mean() float64 }) bool { return d != nil && d.Mean() > 0 }
 	for _, n := range sys.Nodes {
-		if w := n.Waiting; w != nil && n.Name == part.Group && !n.IsRoute() && (takesTime(w.Detect) || takesTime(w.Switch)) {
+		w := n.Waiting
+		isSlow := takesTime(n.Elect) || w != nil && !n.IsRoute() && (takesTime(w.Detect) || takesTime(w.Switch))
+		if isSlow && n.Name == part.Group {
 			return "each failover of " + NamesIn(sys).Phrase(n.Name) + " counts as an outage, unless its callers ride it out with `tolerates`"
 		}
 	}

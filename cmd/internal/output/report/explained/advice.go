@@ -117,7 +117,7 @@ func (v TargetView) classifyFixes() classifiedFixes {
 			if reason := summary.HarmReason(v.System, fix); reason != "" {
 				fixes.harmful = append(fixes.harmful, v.actionText(alike)+v.harmText(fix, -share)+". "+reason)
 			}
-		case share >= least && !summary.IsOverkill(v.Explanation, fix):
+		case share >= least && !summary.IsOverkill(v.Explanation, fix) && !summary.RepeatsFallback(v.System, v.Improvements, fix):
 			helpful = append(helpful, alike)
 		}
 	}
@@ -134,7 +134,9 @@ func (v TargetView) unfixedCauses(listed [][]model.Improvement) []summary.Unfixe
 	if v.InProbabilities() || !v.isAdvised() {
 		return nil
 	}
-	return v.Loss().Unfixed(v.System, slices.Concat(listed...), v.Stopped)
+	fixes := slices.Concat(listed...)
+	isCovered := func(fix model.Improvement) bool { return summary.RepeatsFallback(v.System, fixes, fix) }
+	return v.Loss().Unfixed(v.System, append(lists.Filter(v.Improvements, isCovered), fixes...), v.Stopped)
 }
 
 // unfixedSentences returns a sentence for each of the unfixedCauses.
@@ -257,6 +259,9 @@ func (v TargetView) effect(fix model.Improvement, share float64) model.Value {
 		return v.derived(model.Downtime, share*v.Down*v.Target.Year())
 	}
 	scale := math.Copysign(1, share*fix.Saved) // the amount to show is positive even for a harmful change
+	if total := v.Down * v.Target.Year(); fix.Saved > total && total > 0 {
+		scale = total / fix.Saved
+	}
 	low, high := fix.SavedLow*scale, fix.SavedHigh*scale
 	return model.Value{
 		Measure: model.Downtime,
@@ -276,7 +281,7 @@ func (v TargetView) effectShare(i model.Improvement, share float64) string {
 	if IsSimulated(i) {
 		return summary.WholePercent(min(share, 0.99)) // some downtime always remains
 	}
-	return v.ShareText(min(share, 1)) // The total may be simulated, and a little too low.
+	return v.ShareText(share)
 }
 
 // noFixesReason returns the text that explains an empty list of fixes, such as that none clearly helps or that the
@@ -370,7 +375,7 @@ func Risks(r *report.Report, fixes []model.Improvement) []string {
 
 // savedShare returns the share of the unavailability that a fix saves. It is negative for a harmful fix.
 func (v TargetView) savedShare(fix model.Improvement) float64 {
-	return summary.SavedShare(v.Explanation, fix)
+	return min(1, summary.SavedShare(v.Explanation, fix)) // The total may be simulated, and a little too low.
 }
 
 // groupImprovements returns the improvements to list. Consecutive ones of the same kind and effect form a group.

@@ -62,15 +62,12 @@ func (v TargetView) dividedCauses() layout.Block {
 		failing, single := v.failsAlone(c)
 		return single && partialShare(failing) != ""
 	})
-	// The outages of a failover count for the failures that start it. Beside their downtime, that would look wrong.
-	hidesOutages := slices.ContainsFunc(rows, func(c summary.Cause) bool {
-		return c.Cost.Cause == "takeover" && c.Share >= summary.LargeShare && v.outagesOf(c) == ""
-	})
+	showsOutages := v.accountsForOutages(rows)
 	largest := max(rows[0].Share, rest.Share) // the share of the longest bar
 	for _, c := range rows {
 		mark := unmarked
 		var outages, impact, origin string
-		if !hidesOutages {
+		if showsOutages {
 			outages = v.outagesOf(c)
 		}
 		if failing, single := v.failsAlone(c); single {
@@ -120,12 +117,13 @@ func (v TargetView) dividedCauses() layout.Block {
 }
 
 // waitSentences says how much of the downtime is spent waiting for each standby of services to fail over. It leaves out
-// the standbys that account for less than 1 %. Copies share a sentence.
+// the standbys that account for less than 1 %, or have a row. Copies share a sentence.
 func (v TargetView) waitSentences() []string {
 	const minShare = 0.01
 	var lines []string
 	for _, copies := range lists.Group(v.Waits, func(wait model.Cost) string { return model.Unindexed(wait.Name) }) {
-		if share := summary.Subtotal(copies).Share; share >= minShare {
+		hasRow := slices.ContainsFunc(v.Budget, func(c model.Cost) bool { return c.Name == copies[0].Name && summary.TopTrigger(c) != "" })
+		if share := summary.Subtotal(copies).Share; share >= minShare && !hasRow {
 			lines = append(lines, fmt.Sprintf("%s of the total is spent waiting for %s.",
 				v.ShareText(share), safe.Text(v.Names().WaitFor(copies))))
 		}
@@ -152,16 +150,32 @@ func causeFootnotes(anySingle, anyPartial bool, unlisted []string) []string {
 	return lines
 }
 
-// outagesOf writes how many outages per year a cause starts. It is "" if the cause only prolongs outages, or if the
-// number of outages is unknown.
-func (v TargetView) outagesOf(c summary.Cause) string {
-	share := 0.0 // of all outages
+// accountsForOutages reports whether the outages that some rows start would give a true picture. The outages of a
+// failover count for the failures that start it, so its row lacks them.
+func (v TargetView) accountsForOutages(rows []summary.Cause) bool {
+	const most = 0.8
+	listed := 0.0
+	hasBlank := false
+	for _, c := range rows {
+		share := v.shareOfOutages(c)
+		if share == 0 && c.Cost.Cause == "takeover" && c.Share >= summary.LargeShare {
+			return false
+		}
+		listed += share
+		hasBlank = hasBlank || share == 0
+	}
+	return !hasBlank || listed >= most
+}
+
+// shareOfOutages returns the share of all outages that a cause starts. It is 0 if the cause only prolongs outages, or if
+// the share is unknown.
+func (v TargetView) shareOfOutages(c summary.Cause) (share float64) {
 	for _, entry := range c.Entries {
 		isJoined := entry.Cause == "takeover" && entry.Modes != nil      // see summary.JoinFailovers
 		startsFailovers := summary.FailoverReason(v.System, entry) != "" // Their downtime is in another row.
 		// The outages of several failure modes are known only together.
 		if isJoined || startsFailovers || v.hasSeveralModes(entry) {
-			return ""
+			return 0
 		}
 		// Look for the component as a whole, and skip the entries for its single failure modes.
 		i := slices.IndexFunc(v.Importance, func(event model.Importance) bool {
@@ -175,6 +189,12 @@ func (v TargetView) outagesOf(c summary.Cause) string {
 			share += shareStarted
 		}
 	}
+	return share
+}
+
+// outagesOf writes how many outages per year a cause starts, or "".
+func (v TargetView) outagesOf(c summary.Cause) string {
+	share := v.shareOfOutages(c)
 	rate, known := v.Find(model.Outages)
 	switch {
 	case share == 0 || !known:
@@ -192,19 +212,24 @@ func (v TargetView) hasSeveralModes(cause model.Cost) bool {
 	})
 }
 
-// starterOf returns the name of the entry in v.Importance that counts the outages that a cause starts. That is usually
-// the name of the cause itself.
+// starterOf returns the name of the entry in v.Importance that counts the outages that a cause starts, or "". That is
+// usually the name of the cause itself.
 //
 // The exception is the detection time of a component, such as "db: not noticed". If v.Importance has no entry
-// for it, and "db" itself is not among the causes of downtime, starterOf returns "db".
+// for it, the outages of "db" go to whichever of the two causes has more downtime.
 func (v TargetView) starterOf(cause model.Cost) string {
 	component := cause.Subject() // "db" for both "db" and "db: not noticed"
-	componentIsCause := slices.ContainsFunc(v.Budget, func(c model.Cost) bool {
-		return c.Name == component && c.Cause == cause.Cause
-	})
-	hasOwnEntry := slices.ContainsFunc(v.Importance, func(i model.Importance) bool { return i.Name == cause.Name })
-	if componentIsCause || hasOwnEntry {
+	lacksEntry := func(name string) bool {
+		return name == component || !slices.ContainsFunc(v.Importance, func(i model.Importance) bool { return i.Name == name })
+	}
+	if !lacksEntry(cause.Name) {
 		return cause.Name
+	}
+	isLarger := func(c model.Cost) bool {
+		return c.Subject() == component && c.Cause == cause.Cause && c.Share > cause.Share && lacksEntry(c.Name)
+	}
+	if slices.ContainsFunc(v.Budget, isLarger) {
+		return ""
 	}
 	return component
 }
