@@ -64,7 +64,7 @@ type Simulated struct {
 	Methods    []string                    // how the steady state was simulated
 	Risks      []summary.Risk              // of the availability SLOs, if windows were requested
 	Focused    map[string]*summary.Focused // see Evaluation
-	Verdicts   []model.Verdict             // from the confidence intervals in Results, or from the structure
+	Verdicts   []model.Verdict             // from the confidence intervals in Results, where these apply
 	Converged  bool                        // false if a limit on runs or time ended it before the requested precision was reached
 }
 
@@ -129,7 +129,7 @@ func (a *Analyzer) newSimulated(
 		focused = a.simulatedFocuses(ctx, subjects, found.Results, verdicts, opts.Seed)
 	}
 	return &Simulated{
-		Verdicts:   a.withOtherVerdicts(ctx, verdicts),
+		Verdicts:   a.withOtherVerdicts(ctx, verdicts, found.Partial),
 		Focused:    focused,
 		Subjects:   subjects,
 		Risks:      risks,
@@ -157,17 +157,24 @@ func (a *Analyzer) judgeAverages(results []model.Result) (verdicts []model.Verdi
 	return verdicts
 }
 
-// withOtherVerdicts returns a verdict on every requirement, given those on the averages. It decides the requirements that
-// follow from the structure of the model, and leaves the others undecided.
-func (a *Analyzer) withOtherVerdicts(ctx context.Context, averages []model.Verdict) (all []model.Verdict) {
+// withOtherVerdicts returns a verdict on every requirement, given those on the averages of a simulation. The others are
+// decided as by Evaluate, unless the simulation has stopped early.
+func (a *Analyzer) withOtherVerdicts(ctx context.Context, verdicts []model.Verdict, isPartial bool) (all []model.Verdict) {
+	indexOf := func(q *model.Requirement) int {
+		return slices.IndexFunc(verdicts, func(v model.Verdict) bool { return v.Requirement == q })
+	}
+	if !isPartial {
+		half, cancel := answer.HalfTime(ctx)
+		defer cancel()
+		others := slices.DeleteFunc(a.Requirements(), func(q *model.Requirement) bool { return indexOf(q) >= 0 })
+		if found, err := a.decideQuickly(half, answer.SummaryVerdicts, others); err == nil {
+			verdicts = slices.Concat(verdicts, found)
+		}
+	}
 	for _, q := range a.Requirements() {
 		v := model.Verdict{Requirement: q, Status: model.Undecided, Reason: "not tested by simulate"}
-		if i := slices.IndexFunc(averages, func(v model.Verdict) bool { return v.Requirement == q }); i >= 0 {
-			v = averages[i]
-		} else if found, isDecided := a.engines().DecideByStructure(ctx, a.System, q); isDecided {
-			settled := []model.Verdict{found}
-			a.release(outputs{verdicts: settled})
-			v = settled[0]
+		if i := indexOf(q); i >= 0 {
+			v = verdicts[i]
 		}
 		all = append(all, v)
 	}

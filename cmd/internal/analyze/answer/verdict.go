@@ -385,21 +385,6 @@ func (e Engines) Survives(ctx context.Context, sys *model.System, q *model.Requi
 	return v, err
 }
 
-// DecideByStructure decides q if that takes no rates: a `survives` requirement without a time, or a limit on data loss.
-func (e Engines) DecideByStructure(ctx context.Context, sys *model.System, q *model.Requirement) (_ model.Verdict, isDecided bool) {
-	var v model.Verdict
-	var err error
-	switch target := sys.Targets[q.Target]; {
-	case q.IsAboutLoss():
-		v = q.Judge(&model.Result{Target: target, Losses: sys.Losses(sys.ProtectionOf(target.Name))})
-	case q.Survives != nil && !q.IsObjective():
-		v, err = e.Survives(ctx, sys, q)
-	default:
-		return v, false
-	}
-	return v, err == nil && v.Status != model.Undecided
-}
-
 // question asks for only the targets and measures that verdicts need. Their requirements must all be about the same
 // length of time.
 func (d *decider) question(verdicts []*model.Verdict) Question {

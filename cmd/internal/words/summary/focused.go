@@ -82,9 +82,22 @@ func (x *Focused) CauseOf(e model.Event, mode string, share model.Estimate) mode
 }
 
 // ShareOf returns the share of some causes of x together, with its error. The errors of simulated causes are nearly
-// independent, so their squares add up.
+// independent, so their squares add up. But all shares make up the whole, so the other causes limit the error too.
 func (x *Focused) ShareOf(causes ...model.Cost) model.Estimate {
-	var share, below, above float64
+	share, below, above := x.sumOf(causes)
+	if x.IsSimulated() && len(causes) > 1 {
+		isListed := func(c model.Cost) bool {
+			return slices.ContainsFunc(causes, func(d model.Cost) bool { return d.Name == c.Name && d.Cause == c.Cause && d.Mode() == c.Mode() })
+		}
+		_, othersBelow, othersAbove := x.sumOf(slices.DeleteFunc(slices.Clone(x.Budget), isListed))
+		below = min(below, othersAbove)
+		above = min(above, othersBelow)
+	}
+	return model.Estimate{Value: share, Low: max(0, share-below-x.Error), High: min(1, share+above+x.Error)}
+}
+
+// sumOf returns the share of some causes, and how far their confidence intervals reach below and above it.
+func (x *Focused) sumOf(causes []model.Cost) (share, below, above float64) {
 	for _, c := range causes {
 		share += c.Share
 		if c.Simulated() {
@@ -92,7 +105,7 @@ func (x *Focused) ShareOf(causes ...model.Cost) model.Estimate {
 			above = math.Hypot(above, c.High/x.yearly()-c.Share)
 		}
 	}
-	return model.Estimate{Value: share, Low: max(0, share-below-x.Error), High: min(1, share+above+x.Error)}
+	return share, below, above
 }
 
 // IsSimulated reports whether the causes of x come from a simulation.
@@ -121,7 +134,9 @@ func (x *Focused) Tabulate(rows []Cause) CauseTable {
 		t.Amounts = append(t.Amounts, amount)
 		t.Shares = append(t.Shares, x.ShareText(share))
 	}
-	t.Shown = append(t.Shown, x.shownShare())
+	if !x.IsSimulated() || t.Shares[0] != "100 %" { // A sole cause has no interval to explain.
+		t.Shown = append(t.Shown, x.shownShare())
+	}
 	return t
 }
 
@@ -146,11 +161,13 @@ func (x *Focused) ShareText(share model.Estimate) string {
 		return Percent(share.Value)
 	case share.High < smallShare:
 		return "< 1 %"
+	case x.IsSimulated() && share.Low > 1-smallShare/2:
+		return "100 %"
 	case x.IsSimulated():
 		percent := math.Round(100 * share.Value)
 		margin := max(1, math.Round(100*max(share.Value-share.Low, share.High-share.Value)))
 		if percent+margin > 100 {
-			return fmt.Sprintf("≥ %.0f %%", percent-margin)
+			return fmt.Sprintf("%.0f – 100 %%", percent-margin)
 		}
 		return fmt.Sprintf("%.0f ± %.0f %%", percent, margin)
 	}

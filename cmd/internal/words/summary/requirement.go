@@ -56,3 +56,15 @@ func hasSLO(sys *model.System, service string) bool {
 		return IsSLO(sys, &q) && appliesTo(sys, &q, service)
 	})
 }
+
+// ExampleRequirement returns a requirement on the headline measure of the first headline service, or "" if there is none.
+func ExampleRequirement(sys *model.System) string {
+	headline := targetsNamed(sys, Choose(sys, nil))
+	if len(headline) == 0 {
+		return ""
+	}
+	if f := FactsOf(sys, headline[0]); f.Unrepaired != nil && !f.Repaired {
+		return "require " + headline[0].Name + ".reliability >= 99%"
+	}
+	return "require " + headline[0].Name + ".availability >= 99.9%"
+}

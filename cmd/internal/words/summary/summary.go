@@ -253,9 +253,17 @@ func ninesOfDurability(loss model.Value) model.Value {
 
 // addTimeToFailure adds the line for the MTTF, if that is defined for the service.
 func (b *builder) addTimeToFailure() {
-	if b.service.Target.Defines(model.MTTF) {
-		b.addMeanTime("Time to failure", model.MTTF, "on average (MTTF)")
+	if !b.service.Target.Defines(model.MTTF) {
+		return
 	}
+	suffix := "on average (MTTF)"
+	first, isKnown := b.service.finiteValue(model.MTTF)
+	outages, _ := b.service.finiteValue(model.Outages)
+	const clearlyMore = 1.5
+	if isKnown && first.Bounds().Low*outages.Bounds().Low > clearlyMore*model.Year {
+		suffix += "; later outages come sooner"
+	}
+	b.addMeanTime("Time to failure", model.MTTF, suffix)
 }
 
 // addMeanTime adds a line with the mean time m and suffix. If m is unknown or infinite, the line explains why instead.

@@ -26,6 +26,8 @@ type Check struct {
 	Wrong        bool                 `json:"wrong,omitempty"`   // the model has errors; see the diagnostics
 	Partial      bool                 `json:"partial,omitempty"` // the check was interrupted
 
+	Example string `json:"example_requirement,omitempty"` // if the model has no requirement, one that it could have
+
 	Sure bool `json:"-"` // --sure decides the verdicts, from the ranges of the params
 }
 
@@ -34,6 +36,9 @@ type Check struct {
 func (c *Check) SetVerdicts(verdicts []model.Verdict) {
 	c.Requirements = report.NewRequirements(verdicts, c.System)
 	c.SetObjectives(verdicts)
+	if c.System != nil && len(c.System.Requirements) == 0 {
+		c.Example = summary.ExampleRequirement(c.System)
+	}
 	for i := range c.Requirements {
 		if r := &c.Requirements[i]; r.Status == model.Undecided {
 			r.Help = c.undecidedHelp(&verdicts[i])

@@ -1,6 +1,7 @@
 package checks
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -225,7 +227,7 @@ func (c *Checks) Text(style layout.Style) string {
 	// Suggest a requirement if the models are valid but have none.
 	t := c.tally()
 	if len(c.Reports) > 0 && t.invalidModels == 0 && t.Total() == 0 {
-		step := "add a requirement, such as `require NAME.availability >= 99.9%`."
+		step := "add a requirement, such as `" + safe.Text(cmp.Or(c.Reports[0].Example, "require NAME.availability >= 99.9%")) + "`."
 		if c.Reports[0].HasNoTargets() {
 			step = report.CombineComponents
 		}

@@ -160,6 +160,10 @@ func (v TargetView) fixFootnotes(fixes classifiedFixes) []string {
 		listed = append(listed, alike[0])
 	}
 	lines := append(AdviceAssumptions(listed, NoFlagHint), Risks(&v.Report, listed)...)
+	exceedsCauses := func(fix model.Improvement) bool { return summary.ExceedsItsCauses(v.Explanation, fix) }
+	if v.focused == nil && !v.InProbabilities() && v.listedCutGroups() != nil && slices.ContainsFunc(listed, exceedsCauses) {
+		lines = append(lines, "A fix can save more than the share of its cause, because the failures of a combination split its downtime.")
+	}
 	// Explain the marks on simulated savings, unless the total downtime is simulated too.
 	hasInterval := func(fix model.Improvement) bool {
 		return quantity.FormOf(v.shownEffect(fix, v.savedShare(fix))) == quantity.Simulated

@@ -56,9 +56,9 @@ func (v TargetView) cutGroupTable(groups []cutGroup) layout.Block {
 			impact = summary.FailingShare(k.failing)
 		}
 		probability, amount := v.cutGroupAmounts(k)
-		if v.InProbabilities() && !v.FaultTree && !slices.ContainsFunc(groups, func(k cutGroup) bool { return k.count > 1 }) {
-			t.Head[2] = "ALL FAILED BY " + quantity.Period(v.At)
-			probability = "" // It is the same number.
+		if v.InProbabilities() && !v.FaultTree {
+			t.Head[2] = "FAILED BY " + quantity.Period(v.At)
+			probability = ""
 		}
 		t.Rows = append(t.Rows, []string{k.text(), probability, amount, impact})
 	}
@@ -141,7 +141,11 @@ func (v TargetView) cutGroupAmounts(k cutGroup) (probability, amount string) {
 	if total := v.downText(v.Down); overlaps && total != "" {
 		return probability, "≤ " + total
 	}
-	return probability, atLeast(v.downText(v.amountOf(k)))
+	amount = v.downText(v.amountOf(k))
+	if isOfMission := v.InProbabilities() && !v.FaultTree; isOfMission && k.count > 1 && !k.mayHaveMore && !v.isRough() && amount != "" {
+		return probability, "≤ " + amount // The sets overlap, and are seldom rare.
+	}
+	return probability, atLeast(amount)
 }
 
 // cutSetCount says how many minimal cut sets there are, as in "There are 5 minimal cut sets: 2 single failures and 3

@@ -325,16 +325,16 @@ func (r *Improved) SummaryBlock(p *model.Plan) layout.Block {
 		sentences = append(sentences, "No spare was tried: "+safe.Text(hint)+".")
 	}
 	caption := []string{report.NameWithTitle(p.Target) + ":", r.outcome(p)}
-	if r.missesOnlyOthers(p) {
+	if missesOnlyOthers(p) {
 		caption[1] += ","
 		caption = append(caption, "but the model misses "+report.QuotedRequirements(p.StillMissed))
 	}
 	return layout.Block{Caption: caption, Footnotes: sentences}
 }
 
-// missesOnlyOthers reports whether the goal of p is met already, while requirements without any plan are missed.
-func (r *Improved) missesOnlyOthers(p *model.Plan) bool {
-	return p.Reached && p.Steps == nil && p.StillMissed != nil && r.Further == nil
+// missesOnlyOthers reports whether the goal of p is met already, while other requirements are missed.
+func missesOnlyOthers(p *model.Plan) bool {
+	return p.Reached && p.Steps == nil && p.StillMissed != nil
 }
 
 // spareHint returns the summary.SpareHint for the largest cause that keeps a plan from its goal, or "".
@@ -359,10 +359,10 @@ func (r *Improved) requirementRemarks(p *model.Plan) (sentences []string) {
 	case !judge.SeemsReached(p) && p.Breaks == nil && p.Steps != nil: // Such steps may break what is met today.
 		return append(sentences, "With "+theChanges(p)+", the model would also miss "+report.QuotedRequirements(missed)+".")
 	}
-	if r.missesOnlyOthers(p) {
-		return sentences
-	}
 	if p.Steps == nil && r.Further == nil { // The next step says where to find fixes.
+		if missesOnlyOthers(p) {
+			return sentences
+		}
 		return append(sentences, "The model misses "+report.QuotedRequirements(missed)+".")
 	}
 	help := "Run `nines check` for fixes."
@@ -371,6 +371,9 @@ func (r *Improved) requirementRemarks(p *model.Plan) (sentences []string) {
 	}
 	if slices.ContainsFunc(r.Further, isAdvised) {
 		help = "See the advice below."
+	}
+	if missesOnlyOthers(p) {
+		return append(sentences, help)
 	}
 	return append(sentences, "The model would still miss "+report.QuotedRequirements(missed)+". "+help)
 }
