@@ -394,8 +394,9 @@ func (d *drafter) declaration(s *topology.Service) string {
 	}
 	// A bare `quorum` is enough if another service calls it and it has no other clauses. Otherwise wrap it in a
 	// `service`. Only a service can hold those clauses, and a quorum without a caller would appear in no result.
-	mayGainFailures := d.topology.Platform == topology.Kubernetes // in an update that removes its spread
-	if d.called[s.Name] && !mayGainFailures && d.dependencyClauses(s) == "" && failures == "" {
+	mayGainFailures := d.topology.Platform == topology.Kubernetes                                            // in an update that removes its spread
+	hadResult := slices.ContainsFunc(aliasesOf(d.topology), func(a alias) bool { return a.service == name }) // as a member
+	if d.called[s.Name] && !mayGainFailures && !hadResult && d.dependencyClauses(s) == "" && failures == "" {
 		return fmt.Sprintf("quorum %s { %s }%s\n", name, members, trailingComment(s.Title, s.Remark))
 	}
 	quorumName := name + "-members"
