@@ -14,7 +14,7 @@ import (
 )
 
 // FocusRanges is like Ranges for the measure that x explains. The result has only that value, and its Sensitivity is in
-// terms of it. If summary.NeedsComplement, the Range and the Sensitivity are those of the complement.
+// terms of it. If quantity.NeedsComplement, the Range and the Sensitivity are those of the complement.
 // Its Note is "" unless the Range is sampled.
 // It is nil unless the solver has a precise value for every sample.
 func (a *Analyzer) FocusRanges(ctx context.Context, x *summary.Focused) (*model.Result, error) {
@@ -34,7 +34,7 @@ func (a *Analyzer) FocusRanges(ctx context.Context, x *summary.Focused) (*model.
 			if !known || quantity.Loose(found) || !quantity.Finite(found.Value) {
 				return nil, errors.New("a sample has no precise value")
 			}
-			if summary.NeedsComplement(v) {
+			if quantity.NeedsComplement(v) {
 				found = found.Not()
 			}
 			values = append(values, found.Value)

@@ -29,7 +29,7 @@ func FocusRanges(d Design, r *model.Result, hasUncertainLimit bool) *chart.Table
 
 	at := func(x float64) model.Value {
 		end := model.Share(v.Measure, model.ProbOf(x))
-		if summary.NeedsComplement(v) {
+		if quantity.NeedsComplement(v) {
 			end = end.Not()
 		}
 		end.At = v.At
@@ -50,7 +50,7 @@ func FocusRanges(d Design, r *model.Result, hasUncertainLimit bool) *chart.Table
 	}
 	addRow := func(name string, oneEnd, otherEnd float64) {
 		low, high := at(min(oneEnd, otherEnd)), at(max(oneEnd, otherEnd))
-		if summary.NeedsComplement(v) {
+		if quantity.NeedsComplement(v) {
 			low, high = high, low
 		}
 		left, right := onAxis(low).Value, onAxis(high).Value

@@ -47,7 +47,7 @@ func intervalOf(v model.Value) interval {
 	if v.Measure == model.Nines {
 		return interval{value: math.Pow(10, -v.Value), low: math.Pow(10, -v.High), high: math.Pow(10, -v.Low)}
 	}
-	if judgedByComplement(v) {
+	if NeedsComplement(v) {
 		v = v.Not()
 	}
 	return interval{value: v.Value, low: v.Low, high: v.High}
@@ -167,9 +167,9 @@ func formatNumber(v model.Value, i interval) string {
 		return Nines(roundTo(v.Value, 2))
 	case m == model.Nines:
 		return Nines(v.Value)
-	case judgedByComplement(v) && i.low > x: // The whole interval lies beyond x, which may be a limit.
+	case NeedsComplement(v) && i.low > x: // The whole interval lies beyond x, which may be a limit.
 		return writeComplement(i.value, digits)
-	case judgedByComplement(v):
+	case NeedsComplement(v):
 		return writeComplement(x, digits)
 	case m.NearOne() && i.high < x:
 		return writeChance(i.value, digits)

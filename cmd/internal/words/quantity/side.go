@@ -8,15 +8,15 @@ const LooseRatio = 2
 // Loose reports whether the bounds of v are too far apart to quote its value without them: the upper bound is more than
 // LooseRatio times the lower one. For an availability or similar probability above 50 %, it tests the bounds of 1 - v.
 func Loose(v model.Value) bool {
-	if judgedByComplement(v) {
+	if NeedsComplement(v) {
 		v = v.Not()
 	}
 	return v.Bounded && v.High > LooseRatio*v.Low
 }
 
-// judgedByComplement reports whether v is a probability such as an availability, and above 50 %. The digits that matter
+// NeedsComplement reports whether v is a probability such as an availability, and above 50 %. The digits that matter
 // are then those of 1 - v.
-func judgedByComplement(v model.Value) bool { return v.Measure.NearOne() && v.Value > 0.5 }
+func NeedsComplement(v model.Value) bool { return v.Measure.NearOne() && v.Value > 0.5 }
 
 // A Side says which bound of the true value a number is.
 type Side string
@@ -35,7 +35,7 @@ const (
 // An interval is wide if its width is more than 10 % of its upper bound. For a probability near 1, SideOf tests the
 // interval of 1 - v.
 func SideOf(v model.Value) Side {
-	if judgedByComplement(v) {
+	if NeedsComplement(v) {
 		return ownSideOf(v.Not()).opposite() // an upper bound on 1 - v is a lower bound on v
 	}
 	return ownSideOf(v)
