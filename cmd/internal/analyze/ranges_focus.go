@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -16,8 +17,10 @@ import (
 // FocusRanges is like Ranges for the measure that x explains. The result has only that value, and its Sensitivity is in
 // terms of it. If quantity.NeedsComplement, the Range and the Sensitivity are those of the complement.
 // Its Note is "" unless the Range is sampled.
-// It is nil unless the solver has a precise value for every sample.
-func (a *Analyzer) FocusRanges(ctx context.Context, x *summary.Focused) (*model.Result, error) {
+// It is nil unless the solver has a precise value for every sample, in half of the remaining time.
+func (a *Analyzer) FocusRanges(whole context.Context, x *summary.Focused) (*model.Result, error) {
+	ctx, cancel := answer.HalfTime(whole)
+	defer cancel()
 	v, known := x.Measured()
 	if !known || v.Method == model.Simulated || x.Focus.Over > 0 {
 		return nil, nil
@@ -47,7 +50,7 @@ func (a *Analyzer) FocusRanges(ctx context.Context, x *summary.Focused) (*model.
 	for _, param := range params {
 		ends, err := sample(s, uncertainty.Choice{param: uncertainty.Low}, uncertainty.Choice{param: uncertainty.High})
 		if err != nil {
-			return nil, ctx.Err()
+			return nil, whole.Err()
 		}
 		if !quantity.Same(ends[0], ends[1]) {
 			i := slices.IndexFunc(a.System.Params, func(p model.Param) bool { return p.Declared == param })
@@ -84,7 +87,7 @@ func (a *Analyzer) FocusRanges(ctx context.Context, x *summary.Focused) (*model.
 		values, err = sample(s, choices[:uncertainty.FewestPoints]...)
 	}
 	if err != nil {
-		return nil, ctx.Err()
+		return nil, whole.Err()
 	}
 	v.Range = uncertainty.RangeOf(values)
 	r.Values = []model.Value{v}
