@@ -157,19 +157,24 @@ func (a *Analyzer) judgeAverages(results []model.Result) (verdicts []model.Verdi
 	return verdicts
 }
 
+// maxPartsToDecide is the size up to which a simulation also decides the requirements that its intervals do not cover.
+// In a larger model that can take long, and the user may have chosen to simulate for that reason.
+const maxPartsToDecide = 20
+
 // withOtherVerdicts returns a verdict on every requirement, given those on the averages of a simulation. The others are
-// decided as by Evaluate, unless the simulation has stopped early.
+// decided as by Evaluate, if the model is small and the simulation has not stopped early.
 func (a *Analyzer) withOtherVerdicts(ctx context.Context, verdicts []model.Verdict, isPartial bool) (all []model.Verdict) {
 	indexOf := func(q *model.Requirement) int {
 		return slices.IndexFunc(verdicts, func(v model.Verdict) bool { return v.Requirement == q })
 	}
-	if !isPartial {
+	if !isPartial && len(a.System.Parts) <= maxPartsToDecide {
 		half, cancel := answer.HalfTime(ctx)
 		defer cancel()
 		others := slices.DeleteFunc(a.Requirements(), func(q *model.Requirement) bool { return indexOf(q) >= 0 })
 		if found, err := a.decideQuickly(half, answer.SummaryVerdicts, others); err == nil {
 			verdicts = slices.Concat(verdicts, found)
 		}
+		a.RemarkOnAssumedTimes(half, verdicts)
 	}
 	for _, q := range a.Requirements() {
 		v := model.Verdict{Requirement: q, Status: model.Undecided, Reason: "not tested by simulate"}

@@ -177,8 +177,8 @@ func simulate(p *cli.Program, files []string, f *simulateFlags) error {
 	if err := f.check(); err != nil {
 		return err
 	}
-	// Saved states must fit the model as it is written, and a goal or method that fails must not change the exit code.
-	mayFail := f.until.Text != "" || analyze.SimulationMethod(f.method.Value) == analyze.RareEvents
+	// Saved states must fit the model as it is written, and a goal, limit or method that fails must not change the exit code.
+	mayFail := f.until.Text != "" || p.Timeout.Text != "" || analyze.SimulationMethod(f.method.Value) == analyze.RareEvents
 	f.Components = !f.isShard() && !f.usesCheckpoint() && !f.wantsTimeline() && !mayFail
 	a, err := p.Load(files, &f.ModelFlags)
 	if err != nil {
