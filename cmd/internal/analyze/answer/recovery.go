@@ -129,10 +129,14 @@ func (d *decider) recoveries(ctx context.Context, q *model.Requirement) (model.V
 	if err != nil {
 		return model.Verdict{}, err
 	}
-	v := judgeRecoveries(q, results)
+	var delays [2]delayError
+	for i, t := range sys.Targets {
+		delays[i] = delayErrorOf(sys, t)
+	}
+	v := judgeRecoveries(q, results, delays)
 	isRough := v.Value != nil && isWiderThan(*v.Value, defaultUntil)
 	if d.opts.Effort != SolverOnly && (v.Open || isRough) {
-		v, err = d.simulateRecoveries(ctx, sys, q, results, false)
+		v, err = d.simulateRecoveries(ctx, sys, q, results, delays, false)
 	}
 	if err != nil {
 		return model.Verdict{}, err
@@ -144,7 +148,7 @@ func (d *decider) recoveries(ctx context.Context, q *model.Requirement) (model.V
 	// The bound from the mean is loose, so it may leave no room for the error of an approximation.
 	isSettled := byMean.Status == model.Pass && !d.sys.Targets[q.Target].Approximated
 	if d.opts.Effort == Full && v.Open && !isSettled {
-		v, err = d.simulateRecoveries(ctx, sys, q, results, true)
+		v, err = d.simulateRecoveries(ctx, sys, q, results, delays, true)
 	}
 	if v.Status == model.Undecided && byMean.Status == model.Pass {
 		byMean.LongOutages = v.LongOutages
@@ -186,7 +190,7 @@ func (d *decider) solveChecked(ctx context.Context, sys *model.System, q Questio
 
 // simulateRecoveries decides q from a simulation of sys. It prefers the solver's rates where they are more precise.
 func (d *decider) simulateRecoveries(
-	ctx context.Context, sys *model.System, q *model.Requirement, solved []model.Result, isRetry bool,
+	ctx context.Context, sys *model.System, q *model.Requirement, solved []model.Result, delays [2]delayError, isRetry bool,
 ) (model.Verdict, error) {
 	found, err := d.simulateOutages(ctx, sys, model.Outages, isRetry)
 	if err != nil {
@@ -205,7 +209,7 @@ func (d *decider) simulateRecoveries(
 			results[i].Values = []model.Value{rate}
 		}
 	}
-	v := judgeRecoveries(q, results)
+	v := judgeRecoveries(q, results, delays)
 	d.addSimulation(v, *found)
 	return v, nil
 }
@@ -234,8 +238,8 @@ func withSafeBounds(v model.Value) model.Value {
 	return v
 }
 
-// judgeRecoveries returns the verdict on q from the results of the two targets of withLongOutages.
-func judgeRecoveries(q *model.Requirement, results []model.Result) model.Verdict {
+// judgeRecoveries returns the verdict on q from the results and errors of the two targets of withLongOutages.
+func judgeRecoveries(q *model.Requirement, results []model.Result, delays [2]delayError) model.Verdict {
 	var rates [2]model.Value
 	for i := range rates {
 		var known bool
@@ -252,6 +256,9 @@ func judgeRecoveries(q *model.Requirement, results []model.Result) model.Verdict
 		v := judgeValue(q, model.Share(model.Recovered, model.ProbOf(0)))
 		v.Remarks = []string{"in the long run, it is in an outage that never ends"}
 		return v
+	}
+	for i := range rates {
+		rates[i] = delays[i].corrected(rates[i], rates[allOutages].Value)
 	}
 	v := judgeValue(q, shareInTime(rates[allOutages], rates[longOutages]))
 	v.LongOutages = &rates[longOutages]

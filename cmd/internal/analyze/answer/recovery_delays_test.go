@@ -1,0 +1,127 @@
+package answer
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"testing"
+
+	"nines/model"
+)
+
+const checked = "health check every 30s timeout 4s fall 2 rise 5"
+
+// checkRecovered fails the test unless the share of outages of s that end within limit is want, give or take noise. A
+// range must hold want, and be at most width wide.
+func checkRecovered(t *testing.T, effort Effort, text string, limit, want, noise, width float64) model.Value {
+	t.Helper()
+	text += fmt.Sprintf("\nrequire s recovers within %gs", limit)
+	sys := load(t, text)
+	d := &decider{sys: sys, opts: DecideOptions{Effort: effort, Confidence: 0.95}, isSample: true} // no cross-check
+	v, err := d.recoveries(t.Context(), &sys.Requirements[0])
+	if err != nil || v.Value == nil {
+		t.Fatalf("%s\nno value: %v %s", text, err, v.Reason)
+	}
+	if got := v.Value.Bounds(); want < got.Low-noise || want > got.High+noise || got.High-got.Low > width {
+		t.Errorf("%s\ngot %g to %g (%s), want %g", text, got.Low, got.High, v.Value.Method, want)
+	}
+	return *v.Value
+}
+
+// TestRecoveriesFollowRespond compares `recovers within` with faults that are drawn from Health.Respond. The outage is
+// the undetected time of a replica, or the whole fault of a domain that holds all replicas.
+func TestRecoveriesFollowRespond(t *testing.T) {
+	const draws = 100_000
+	for _, c := range []struct{ fault, settings string }{
+		{fault: "fails every 600d repair 1m", settings: checked},
+		{fault: "fails every 600d repair fixed(45s)", settings: checked},
+		{fault: "fails every 600d repair uniform(20s, 2m)", settings: checked},
+		{fault: "fails every 600d repair lognormal(median 40s, p99 2m)", settings: checked},
+		{fault: "fails silent every 600d detect 1m repair fixed(20s)", settings: checked},
+		{fault: "hangs every 600d for 1m", settings: checked},
+		{fault: "hangs every 600d for fixed(65s)", settings: checked + " deadline 10s"},
+		{fault: "fails every 600d repair 1m", settings: "eject for 50s demand 1 rps"},
+		{fault: "hangs every 600d for uniform(5s, 3m)", settings: "eject for 50s timeout 10s demand 1 rps"},
+	} {
+		service := "\nservice s { runs pod x 3 " + c.settings + " }"
+		for _, isWhole := range []bool{false, true} {
+			text := "component pod { " + c.fault + " }" + service
+			if isWhole {
+				text = "domain node { " + c.fault + " }\ncomponent pod in node { never fails }" + service
+			}
+			p := &load(t, text).Parts[0]
+			m := p.Declared[0]
+			r := rand.New(rand.NewPCG(1, 2))
+			var outages []float64
+			for range draws {
+				f := model.MemberFault{Hang: m.Kind == model.FailHang, Silent: m.Kind == model.FailSilent}
+				if m.Kind.Hidden() {
+					f.Noticed = m.Detect.Sample(r)
+				}
+				f.Duration = f.Noticed + m.Repair.Sample(r)
+				outage, down := p.Health.Respond(f, r)
+				if isWhole {
+					outage += down
+				}
+				if outage > 0 {
+					outages = append(outages, outage)
+				}
+			}
+			for _, limit := range []float64{14.5, 41, 170, 195} {
+				inTime := 0.0
+				for _, outage := range outages {
+					if outage <= limit {
+						inTime++
+					}
+				}
+				want := inTime / float64(len(outages))
+				checkRecovered(t, SolverOnly, text, limit, want, 4*math.Sqrt(want*(1-want)/draws)+2.0/draws, 1e-3)
+			}
+		}
+	}
+}
+
+// TestRecoveriesWithLateReturns checks the routes from a pool to a service. After a fault of 600 s, the members return
+// 120 to 150 s later.
+func TestRecoveriesWithLateReturns(t *testing.T) {
+	const pool = `domain node { fails every 600d repair fixed(10m) }
+		component pod in node { never fails }
+		service api { runs pod x 2 ` + checked + " }\n"
+	for _, c := range []struct {
+		rest               string
+		limit, want, width float64 // a width of 0 means exact
+	}{
+		{rest: "service s { needs api }", limit: 700, want: 0},
+		{rest: "service s { needs api }", limit: 730, want: 1.0 / 3},
+		{rest: "service s { needs api }", limit: 755, want: 1},
+		{rest: "service s { needs api tolerates 1m }", limit: 670, want: 1.0 / 3, width: 1e-3},
+		{rest: "service s { needs api recovers in 1m }", limit: 790, want: 1.0 / 3, width: 0.05},
+		{
+			rest:  "component db { fails every 600d repair fixed(1h) }\nservice s { needs api, db }",
+			limit: 730, want: 1.0 / 6, width: 1e-3,
+		}, {
+			rest:  "service web { runs pod x 2 health check every 10s fall 2 rise 2 }\nservice s { needs api, web }",
+			limit: 730, want: 1.0 / 3, width: 0.02,
+		}, {
+			rest:  "service web { runs pod x 2 health check every 20s fall 1 rise 4 }\nservice s { needs api else web }",
+			limit: 665, want: 1.0 / 4, width: 0.02,
+		},
+	} {
+		got := checkRecovered(t, Limited, pool+c.rest, c.limit, c.want, 1e-9, c.width)
+		if c.width == 0 && got.Method != model.Exact {
+			t.Errorf("%s\nthe share within %g s is %s", c.rest, c.limit, got.Method)
+		}
+	}
+}
+
+// TestRecoveriesOfOverlaps checks a pool that is down only while both members are. Each is away for a time X that is
+// uniform from 720 to 750 s, so the overlap exceeds t with the probability P(X > t) E[max(0, X - t)] / E[X].
+func TestRecoveriesOfOverlaps(t *testing.T) {
+	const text = `component pod { fails every 600d repair fixed(10m) }
+		service s { runs pod x 2 retry 1 ` + checked + " }"
+	for _, limit := range []float64{50, 715, 735, 755} {
+		longer := min(1, max(0, 750-limit)/30)
+		beyond := max(0, 720-limit) + longer*longer*15
+		checkRecovered(t, SolverOnly, text, limit, 1-longer*beyond/735, 1e-9, 0.03)
+	}
+}
