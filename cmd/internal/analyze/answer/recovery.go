@@ -238,7 +238,7 @@ func withSafeBounds(v model.Value) model.Value {
 	return v
 }
 
-// judgeRecoveries returns the verdict on q from the results and errors of the two targets of withLongOutages.
+// judgeRecoveries returns the verdict on q from the results of the two targets of withLongOutages, and their errors.
 func judgeRecoveries(q *model.Requirement, results []model.Result, delays [2]delayError) model.Verdict {
 	var rates [2]model.Value
 	for i := range rates {

@@ -96,7 +96,10 @@ func TestRecoveriesWithLateReturns(t *testing.T) {
 		{rest: "service s { needs api }", limit: 755, want: 1},
 		{rest: "service s { needs api tolerates 1m }", limit: 670, want: 1.0 / 3, width: 1e-3},
 		{rest: "service s { needs api recovers in 1m }", limit: 790, want: 1.0 / 3, width: 0.05},
-		{
+		{ // A day has 36,000 s of service, which cut some outages short. The late ones last 740 s on average.
+			rest:  "service s { needs api hours mon-fri 08:00-18:00 }",
+			limit: 730, want: 1 - 2.0/3*(36000+740-2*730)/(36000+735), width: 0.05,
+		}, {
 			rest:  "component db { fails every 600d repair fixed(1h) }\nservice s { needs api, db }",
 			limit: 730, want: 1.0 / 6, width: 1e-3,
 		}, {

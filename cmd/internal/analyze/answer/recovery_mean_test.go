@@ -54,7 +54,8 @@ func TestMeanOutageBoundHolds(t *testing.T) {
 		d.opts.SimulateAll = seed%2 == 1
 		pair := withLongOutages(sys, q)
 		bound := d.judgeByMeanOutage(t.Context(), pair, q).Value
-		counted, err := d.simulateRecoveries(t.Context(), pair, q, emptyResults(pair, nil, context.Canceled), [2]delayError{}, false)
+		unsolved := emptyResults(pair, nil, context.Canceled)
+		counted, err := d.simulateRecoveries(t.Context(), pair, q, unsolved, [2]delayError{}, false)
 		if err != nil || bound == nil {
 			t.Fatalf("got the bound %v and the error %v for\n%s", bound, err, text)
 		}
