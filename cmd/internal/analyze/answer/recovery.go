@@ -317,5 +317,9 @@ func (d *decider) causeOfLongOutages(ctx context.Context, sys *model.System) []s
 		return nil
 	}
 	causes, _ := summary.Causes(budget, true)
-	return []string{"main cause of " + downtime + ": " + causes[0].Label()}
+	remark := "main cause of " + downtime + ": " + causes[0].Label()
+	if len(causes) > 1 && summary.IsCloseTo(causes[1].Share, causes[0].Share) {
+		remark += ", closely followed by " + causes[1].Label()
+	}
+	return []string{remark}
 }

@@ -122,7 +122,6 @@ func (e delayError) corrected(v model.Value, all float64) model.Value {
 		}
 		v.Method = model.Approximate
 		v.Bounded = true
-		v.Estimated = true
 		v.Note = "the delays of health checks are approximated where failures overlap"
 	}
 	if v.Bounded {
