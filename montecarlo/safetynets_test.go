@@ -34,6 +34,10 @@ func TestBetterSteadyState(t *testing.T) {
 		v := model.Value{Measure: model.Unavailability, Method: model.Simulated, Bounded: true, Low: low, Value: value, High: high}
 		return &finding{Result: model.Result{Values: []model.Value{v}}}
 	}
+	forced := func(f *finding) *finding {
+		f.isForced = true
+		return f
+	}
 	narrow := found(0.099, 0.1, 0.101)
 	for _, c := range []struct {
 		name     string
@@ -42,6 +46,9 @@ func TestBetterSteadyState(t *testing.T) {
 	}{
 		{"clearly higher", found(0.12, 0.13, 0.14), true},
 		{"higher by chance", found(0.102, 0.11, 0.118), false},
+		{"far higher, by a lucky plain run", found(0.01, 0.3, 1), false},
+		{"far higher, by forced failures", forced(found(0.01, 0.3, 1)), true},
+		{"a little higher, by forced failures", forced(found(0.01, 0.15, 1)), false},
 		{"lower", found(0.07, 0.08, 0.09), false},
 		{"narrower but clearly lower", found(0.0899, 0.09, 0.0901), false},
 		{"narrower", found(0.0999, 0.1, 0.1001), true},
