@@ -151,7 +151,11 @@ func missionHint(name string) string {
 // or else suggests the flag --to for the services in names.
 func (a *Analyzer) noGoalError(ctx context.Context, names []string) error {
 	if len(names) == 0 {
-		return failure.Invalid("Declare one, as in `service shop { needs db }`.",
+		component := "db"
+		if i := slices.IndexFunc(a.System.Parts, func(p model.Part) bool { return p.Kind == model.Component }); i >= 0 {
+			component = a.System.Parts[i].Name
+		}
+		return failure.Invalid("Declare one, as in `service shop { needs "+component+" }`.",
 			"There is nothing to improve, because the model has no service or system.")
 	}
 	story, _ := a.Story(ctx) // There is no goal, whatever the verdicts are.

@@ -12,6 +12,7 @@ import (
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/output/excerpt"
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/model/encoding/openpsa"
 )
@@ -79,7 +80,7 @@ func (p *Program) RejectFiles(files []string, diagnostics ...model.Diagnostic) e
 // For an invalid requirement, the help also says that the requirement is skipped.
 func (p *Program) ShowDiagnostics(diagnostics []model.Diagnostic, least model.Severity) {
 	var shown []model.Diagnostic
-	for _, d := range diagnostics {
+	for _, d := range summary.WithoutImplied(diagnostics) {
 		if d.Severity > least { // A higher value is less severe.
 			continue
 		}

@@ -42,16 +42,14 @@ func Reduces(x *model.Explanation, fix model.Improvement, c Cause) bool {
 	return SavedShare(x, fix) >= leastReduction*c.Share
 }
 
-// ExceedsItsCauses reports whether a fix clearly saves more downtime than the causes have that it is aimed at.
-func ExceedsItsCauses(x *model.Explanation, fix model.Improvement) bool {
-	const clearly = 1.2
-	share := 0.0
+// AimedShare returns the share of the downtime that the causes have at which a fix is aimed.
+func AimedShare(x *model.Explanation, fix model.Improvement) (share float64) {
 	for _, cost := range x.Budget {
 		if actsOn(x, fix, Cause{Cost: cost, Entries: []model.Cost{cost}}) {
 			share += cost.Share
 		}
 	}
-	return share > 0 && SavedShare(x, fix) > clearly*share
+	return share
 }
 
 // replicatesCulprit reports whether c is a failure domain, and fix replicates a single point of failure in it to another

@@ -144,7 +144,7 @@ type tally struct {
 
 // tally adds up the verdicts, the models with errors and the distinct warnings of all reports.
 func (c *Checks) tally() tally {
-	errorsAndWarnings := len(c.diagnostics(model.Warning))
+	errorsAndWarnings := len(summary.WithoutImplied(c.diagnostics(model.Warning)))
 	errors := len(c.diagnostics(model.Error))
 	t := tally{warnings: errorsAndWarnings - errors}
 	for i := range c.Reports {

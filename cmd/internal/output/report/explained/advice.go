@@ -136,7 +136,14 @@ func (v TargetView) unfixedCauses(listed [][]model.Improvement) []summary.Unfixe
 	}
 	fixes := slices.Concat(listed...)
 	isCovered := func(fix model.Improvement) bool { return summary.RepeatsFallback(v.System, fixes, fix) }
-	return v.Loss().Unfixed(v.System, append(lists.Filter(v.Improvements, isCovered), fixes...), v.Stopped)
+	unfixed := v.Loss().Unfixed(v.System, append(lists.Filter(v.Improvements, isCovered), fixes...), v.Stopped)
+	for _, f := range summary.FailoversOf(v.System, v.Result) { // Its triggers have no rows, and its own fixes count.
+		unfixed = slices.DeleteFunc(unfixed, func(u summary.Unfixed) bool {
+			isForStandby := func(fix model.Improvement) bool { return fix.Subject.Name == f.Standby.Name }
+			return slices.Contains(f.Triggers, u.Cost.Name) && slices.ContainsFunc(fixes, isForStandby)
+		})
+	}
+	return unfixed
 }
 
 // unfixedSentences returns a sentence for each of the unfixedCauses.
@@ -160,8 +167,7 @@ func (v TargetView) fixFootnotes(fixes classifiedFixes) []string {
 		listed = append(listed, alike[0])
 	}
 	lines := append(AdviceAssumptions(listed, NoFlagHint), Risks(&v.Report, listed)...)
-	exceedsCauses := func(fix model.Improvement) bool { return summary.ExceedsItsCauses(v.Explanation, fix) }
-	if v.focused == nil && !v.InProbabilities() && v.listedCutGroups() != nil && slices.ContainsFunc(listed, exceedsCauses) {
+	if v.focused == nil && !v.InProbabilities() && slices.ContainsFunc(listed, v.savesWholeCombinations) {
 		lines = append(lines, "A fix can save more than the share of its cause, because the failures of a combination split its downtime.")
 	}
 	// Explain the marks on simulated savings, unless the total downtime is simulated too.
@@ -175,6 +181,21 @@ func (v TargetView) fixFootnotes(fixes classifiedFixes) []string {
 		lines = append(lines, "IF PERFECT is what the component would save if it never failed.")
 	}
 	return lines
+}
+
+// savesWholeCombinations reports whether a fix saves clearly more than its causes have, and the listed combinations of
+// failures account for the difference.
+func (v TargetView) savesWholeCombinations(fix model.Improvement) bool {
+	const clearly = 1.2
+	own := summary.AimedShare(v.Explanation, fix)
+	if !(own > 0 && v.savedShare(fix) > clearly*own) || v.Cuts.Count == nil {
+		return false
+	}
+	joint := 0.0
+	for _, k := range v.listedCutGroups() {
+		joint += v.amountOf(k) / v.Down
+	}
+	return v.savedShare(fix)-own <= joint
 }
 
 // unlistedFixes returns the sentences that name a better scenario, and the fixes whose effect is unclear, harmful or unknown.

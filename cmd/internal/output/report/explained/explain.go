@@ -78,6 +78,9 @@ func (r *Explained) Document(int) *layout.Document {
 
 	approximate := slices.Contains(r.System.ApproximatedCalls(), true)
 	header, legend := r.Heading(values, approximate)
+	if len(r.Explanations) == 0 { // There is no value whose accuracy it could give.
+		header = r.InputPhrases()
+	}
 	blocks = report.WithLegend(legend, blocks...)
 	d := &layout.Document{Title: r.Model, File: r.File, Header: header, Blocks: blocks}
 	if r.Stopped {
