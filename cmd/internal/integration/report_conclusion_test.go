@@ -32,7 +32,7 @@ service store { runs pg }
 			name:    "second provider",
 			model:   parts + "external sms { availability 99.5% repair 1h }\nservice app { needs mq, sms }\nslo app 99.8%",
 			fix:     "fix: add an independent fallback for sms",
-			assumes: "a 30 s failover, and an independent second provider",
+			assumes: "a 30 s failover to each added spare, and an independent new provider",
 			conclusion: "add an independent fallback for sms. This takes a second provider, " +
 				"because the team's own changes are not enough.",
 		},

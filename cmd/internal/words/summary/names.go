@@ -83,11 +83,13 @@ func NamesIn(systems ...*model.System) *Names {
 func SoleReplicas(sys *model.System) (names []string) {
 	isNumbered := map[string]bool{}
 	for i := range sys.Parts {
-		name := sys.Parts[i].Name
-		if stem, isFirst := strings.CutSuffix(name, "[1]"); isFirst && oneReplica.MatchString(name) {
+		p := &sys.Parts[i]
+		switch stem, isFirst := strings.CutSuffix(p.Name, "[1]"); {
+		case !oneReplica.MatchString(p.Name):
+		case isFirst && p.Kind == model.Component && p.Group != "":
 			names = append(names, stem)
-		} else if oneReplica.MatchString(name) {
-			isNumbered[model.Unindexed(name)] = true
+		default:
+			isNumbered[model.Unindexed(p.Name)] = true
 		}
 	}
 	return slices.DeleteFunc(names, func(stem string) bool { return isNumbered[stem] })

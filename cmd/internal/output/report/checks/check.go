@@ -36,7 +36,7 @@ type Check struct {
 func (c *Check) SetVerdicts(verdicts []model.Verdict) {
 	c.Requirements = report.NewRequirements(verdicts, c.System)
 	c.SetObjectives(verdicts)
-	if c.System != nil && len(c.System.Requirements) == 0 {
+	if len(verdicts) == 0 && c.System != nil {
 		c.Example = summary.ExampleRequirement(c.System)
 	}
 	for i := range c.Requirements {

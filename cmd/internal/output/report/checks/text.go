@@ -147,6 +147,13 @@ func planHint(reports ...Check) string {
 	return "nines improve shows how far you get without a second provider."
 }
 
+// hasPartialFix reports whether the fix of some requirement is known to help, but not enough.
+func (c Check) hasPartialFix() bool {
+	return slices.ContainsFunc(c.Requirements, func(r report.Requirement) bool {
+		return r.Fix != nil && r.Fix.Result != "" && !r.Fix.Enough && r.Fix.Undecided == "" && !r.Fix.AfterSpare
+	})
+}
+
 // needsPlan reports whether `nines improve` may do better for a missed requirement than a single fix, which is not enough or
 // takes a second provider.
 func (c Check) needsPlan() bool {
@@ -235,6 +242,8 @@ func (c *Checks) Text(style layout.Style) string {
 	}
 	if slices.ContainsFunc(c.Reports, Check.needsPlan) {
 		layout.NextStep(planHint(c.Reports...)).WriteText(&b, style)
+	} else if slices.ContainsFunc(c.Reports, Check.hasPartialFix) {
+		layout.NextStep("make the change and run nines check again, which then suggests the next one.").WriteText(&b, style)
 	}
 	b.WriteString("\n")
 	style.WriteParagraph(&b, "", c.summary(), style.SymbolColor(layout.StatusSymbol(c.status()), t.AtRisk > 0))

@@ -414,6 +414,9 @@ func theChanges(p *model.Plan) string {
 // windowMissText returns a sentence on how often the goal of a plan would be missed. The plan must have a WindowMiss.
 func windowMissText(p *model.Plan) string {
 	lead := "The target is "
+	if p.StillMissed != nil { // The headline names another requirement too.
+		lead = "The availability target is "
+	}
 	if len(p.Steps) > 0 {
 		lead = "With " + theChanges(p) + ", the target is "
 	}
@@ -451,6 +454,9 @@ func withoutVendorText(p *model.Plan) string {
 		return nothingHelps
 	}
 	if p.Windows != nil {
+		if quantity.InProse(*p.WithoutVendor) == quantity.InProse(p.Windows.Before) {
+			return nothingHelps
+		}
 		best = quantity.InProse(*p.WithoutVendor) + " good windows"
 	}
 	return "Without a second vendor, the changes tried reach " + best + " at best."
