@@ -260,6 +260,13 @@ func judgeRecoveries(q *model.Requirement, results []model.Result, delays [2]del
 	for i := range rates {
 		rates[i] = delays[i].corrected(rates[i], rates[allOutages].Value)
 	}
+	if rates[allOutages].Value == 0 && delays[allOutages].rate < 0 { // No fault outlasts a tolerance after all.
+		if rates[longOutages].Bounds().High == 0 {
+			return model.Verdict{Requirement: q, Status: model.Pass}
+		}
+		const reason = "only faults that overlap cause an outage, and the delays of health checks leave its length unknown"
+		return model.Verdict{Requirement: q, Status: model.Undecided, Reason: reason}
+	}
 	v := judgeValue(q, shareInTime(rates[allOutages], rates[longOutages]))
 	v.LongOutages = &rates[longOutages]
 	if long := rates[longOutages]; long.Value > 0 {

@@ -128,3 +128,18 @@ func TestRecoveriesOfOverlaps(t *testing.T) {
 		checkRecovered(t, SolverOnly, text, limit, 1-longer*beyond/735, 1e-9, 0.03)
 	}
 }
+
+// TestToleratedReturn has faults of at most 60 + 20 seconds, all of which the caller rides out.
+func TestToleratedReturn(t *testing.T) {
+	for _, limit := range []string{"5s", "5m"} {
+		sys := load(t, `component pod { fails every 30d repair fixed(1m) }
+			service api { runs pod x 1 health check every 10s fall 3 rise 2 }
+			service s { needs api tolerates 80s }
+			require s recovers within `+limit)
+		d := &decider{sys: sys, opts: DecideOptions{Effort: SolverOnly, Confidence: 0.95}, isSample: true}
+		v, err := d.recoveries(t.Context(), &sys.Requirements[0])
+		if err != nil || v.Status != model.Pass {
+			t.Errorf("within %s: got %s %q and the error %v", limit, v.Status, v.Reason, err)
+		}
+	}
+}
