@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
 )
@@ -129,13 +130,10 @@ func (s statements) newlyIdle(before statements) []idleClause {
 	})
 }
 
-// unusedCode is the code of the compiler's warning about a component or a failure domain that has no effect.
-const unusedCode = "W101"
-
 // emptyDomains returns the names of the failure domains in which nothing is placed.
 func (s statements) emptyDomains() (names []string) {
 	for _, d := range s.Diagnostics {
-		if statement := s.around(d.Pos); d.Code == unusedCode && statement != nil && statement.Kind == "domain" {
+		if statement := s.around(d.Pos); d.Code == summary.UnusedCode && statement != nil && statement.Kind == "domain" {
 			names = append(names, statement.Name)
 		}
 	}

@@ -129,7 +129,7 @@ func (a *Analyzer) newSimulated(
 		focused = a.simulatedFocuses(ctx, subjects, found.Results, verdicts, opts.Seed)
 	}
 	return &Simulated{
-		Verdicts:   a.withOtherVerdicts(ctx, verdicts, found.Partial),
+		Verdicts:   a.withOtherVerdicts(ctx, verdicts, found.Partial || opts.Runs > 0 || opts.Time > 0),
 		Focused:    focused,
 		Subjects:   subjects,
 		Risks:      risks,
@@ -162,17 +162,17 @@ func (a *Analyzer) judgeAverages(results []model.Result) (verdicts []model.Verdi
 const maxPartsToDecide = 20
 
 // withOtherVerdicts returns a verdict on every requirement, given those on the averages of a simulation. The others are
-// decided as by Evaluate, if the model is small and the simulation has not stopped early.
-func (a *Analyzer) withOtherVerdicts(ctx context.Context, verdicts []model.Verdict, isPartial bool) (all []model.Verdict) {
+// decided as by Evaluate, if the model is small and the user has not limited or stopped the work.
+func (a *Analyzer) withOtherVerdicts(ctx context.Context, verdicts []model.Verdict, isLimited bool) (all []model.Verdict) {
 	indexOf := func(q *model.Requirement) int {
 		return slices.IndexFunc(verdicts, func(v model.Verdict) bool { return v.Requirement == q })
 	}
-	if !isPartial && len(a.System.Parts) <= maxPartsToDecide {
+	if !isLimited && len(a.System.Parts) <= maxPartsToDecide {
 		half, cancel := answer.HalfTime(ctx)
 		defer cancel()
 		others := slices.DeleteFunc(a.Requirements(), func(q *model.Requirement) bool { return indexOf(q) >= 0 })
 		if found, err := a.decideQuickly(half, answer.SummaryVerdicts, others); err == nil {
-			verdicts = slices.Concat(verdicts, found)
+			verdicts = slices.Concat(verdicts, slices.DeleteFunc(found, func(v model.Verdict) bool { return v.Open }))
 		}
 		a.RemarkOnAssumedTimes(half, verdicts)
 	}

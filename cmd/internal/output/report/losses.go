@@ -45,7 +45,7 @@ func (o *overview) lossTables() []layout.Block {
 	for i := range o.Results {
 		res := &o.Results[i]
 		statesLoss := func(q Requirement) bool { return q.Name == res.Name && q.ModelMeasure() == model.RPO }
-		isRepeated := o.tight && slices.ContainsFunc(o.Requirements, statesLoss)
+		isRepeated := o.tight && slices.ContainsFunc(o.verdicts(), statesLoss)
 		if res.Losses == nil || isRepeated || !o.Complete && o.isUnlisted(res) {
 			continue
 		}

@@ -35,7 +35,11 @@ func (r *Report) NotesAbout(
 	}
 	var ranked []model.Diagnostic
 	for _, d := range summary.Ranked(notes) {
-		ranked = append(ranked, summary.WithHint(d))
+		d = summary.WithHint(d)
+		if d.Code == model.BoundsCode && r.Estimated != nil {
+			d.Help = "" // It would suggest the command that is running.
+		}
+		ranked = append(ranked, d)
 	}
 	return ranked
 }

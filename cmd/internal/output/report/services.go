@@ -42,12 +42,12 @@ func (o *overview) isUnlisted(res *Result) bool {
 }
 
 func (r *Report) hasRequirement(name string) bool {
-	return slices.ContainsFunc(r.Requirements, func(q Requirement) bool { return q.Name == name })
+	return slices.ContainsFunc(r.verdicts(), func(q Requirement) bool { return q.Name == name })
 }
 
 // hasSLO reports whether a requirement limits the average downtime of the named service.
 func (o *overview) hasSLO(name string) bool {
-	return slices.ContainsFunc(o.Requirements, func(q Requirement) bool {
+	return slices.ContainsFunc(o.verdicts(), func(q Requirement) bool {
 		_, isSLO := o.errorBudget(&q)
 		return isSLO && q.Name == name
 	})

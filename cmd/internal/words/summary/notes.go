@@ -281,16 +281,18 @@ func rankOf(code string) int {
 	return otherRank
 }
 
-// NoTargetsCode is the code of the warning that a model has no service, system or store.
-const NoTargetsCode = "W125"
+// The codes of two warnings of the compiler.
+const (
+	UnusedCode    = "W101" // a component or a failure domain has no effect
+	NoTargetsCode = "W125" // the model has no service, system or store
+)
 
 // WithoutImplied returns the diagnostics that a person needs to read. In a file without any service, it goes without
 // saying that each component is unused.
 func WithoutImplied(list []model.Diagnostic) []model.Diagnostic {
-	const unusedCode = "W101"
 	hasNoTargets := map[string]bool{}
 	for _, d := range list {
 		hasNoTargets[d.Pos.File] = hasNoTargets[d.Pos.File] || d.Code == NoTargetsCode
 	}
-	return lists.Filter(list, func(d model.Diagnostic) bool { return d.Code != unusedCode || !hasNoTargets[d.Pos.File] })
+	return lists.Filter(list, func(d model.Diagnostic) bool { return d.Code != UnusedCode || !hasNoTargets[d.Pos.File] })
 }
