@@ -257,16 +257,11 @@ func judgeRecoveries(q *model.Requirement, results []model.Result, delays [2]del
 		v.Remarks = []string{"in the long run, it is in an outage that never ends"}
 		return v
 	}
-	for i := range rates {
-		rates[i] = delays[i].corrected(rates[i], rates[allOutages].Value)
+	all := delays[allOutages].corrected(rates[allOutages], rates[allOutages].Value)
+	if all.Value > 0 { // Otherwise no single fault outlasts a tolerance, and the compiler's error covers the others.
+		rates[allOutages] = all
 	}
-	if rates[allOutages].Value == 0 && delays[allOutages].rate < 0 { // No fault outlasts a tolerance after all.
-		if rates[longOutages].Bounds().High == 0 {
-			return model.Verdict{Requirement: q, Status: model.Pass}
-		}
-		const reason = "only faults that overlap cause an outage, and the delays of health checks leave its length unknown"
-		return model.Verdict{Requirement: q, Status: model.Undecided, Reason: reason}
-	}
+	rates[longOutages] = delays[longOutages].corrected(rates[longOutages], rates[allOutages].Value)
 	v := judgeValue(q, shareInTime(rates[allOutages], rates[longOutages]))
 	v.LongOutages = &rates[longOutages]
 	if long := rates[longOutages]; long.Value > 0 {
