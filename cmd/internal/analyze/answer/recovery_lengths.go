@@ -16,7 +16,7 @@ import (
 // A faultStep is one step of a fault.
 type faultStep model.Phase
 
-func (s faultStep) isUndetected() bool { return s.Condition.Hidden() || s.Split.See.Hidden() }
+func (s faultStep) isUndetected() bool { return model.Phase(s).Unaware() != 0 }
 
 // stepsOf returns the steps of a fault in the mode m, which must have a repair.
 func stepsOf(m model.Mode) (steps []faultStep) {
