@@ -16,7 +16,8 @@ import (
 // A faultStep is one step of a fault.
 type faultStep model.Phase
 
-func (s faultStep) isUndetected() bool { return model.Phase(s).Unaware() != 0 }
+// isUndetected reports whether any observer still sends requests to the failed part.
+func (step faultStep) isUndetected() bool { return step.Condition.Hidden() || step.Split.See.Hidden() }
 
 // stepsOf returns the steps of a fault in the mode m, which must have a repair.
 func stepsOf(m model.Mode) (steps []faultStep) {
