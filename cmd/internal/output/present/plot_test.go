@@ -94,7 +94,15 @@ const plottedSLO = 0.003
 
 func (p plotted) checkSteadyState() {
 	down, _ := p.eval(model.Unavailability, 0)
-	dots := p.draw("nines").(*chart.Table)
+	picture := p.draw("nines")
+	if curves, isOverTime := picture.(*chart.Curves); isOverTime { // It stands in for the long run of a dead service.
+		p.hasFinding(curves.Caption)
+		if down.Value != 1 {
+			p.Errorf("the chart omits the long run, in which the unavailability is %g", down.Value)
+		}
+		return
+	}
+	dots := picture.(*chart.Table)
 	row := dots.Rows[0]
 	p.hasFinding(dots.Caption)
 	p.agrees("nines", *row.Dot, down)
