@@ -211,7 +211,7 @@ func (ck *Checker) warnCommonFailures(n *model.Node, k int, replaceable bool, ho
 				d.Name, survivors, size, ck.memberNoun(n), k).
 				Help("Add replicas or failure domains until at least %d remain after the loss of any one domain.", k)
 			if needsMajority := n.Kind == model.Quorum || n.Kind == model.Vote; needsMajority && 2*k > size && len(spread.direct) == 2 {
-				w.Help("Add a third failure domain. A majority cannot survive the loss of either of two, whatever its size.")
+				w.Help("Add a third failure domain. With two, one always holds at least half of the replicas.")
 			}
 			if spread.direct[domain] == 0 { // the members are in domains nested inside this one
 				w.Help("Spread the inner domains evenly over `%s`, "+
