@@ -26,6 +26,9 @@ type Plan struct {
 	// StillMissed lists the requirements that no plan aims for, and that the model misses with all steps.
 	StillMissed []string
 
+	// AlsoMet lists the requirements that no plan aims for, and that the steps turn from missed to met.
+	AlsoMet []string
+
 	// Softenable lists the dependencies that would save much downtime if they were made optional or their outages were
 	// tolerated. The plan was not allowed to make these changes.
 	Softenable []string
