@@ -102,8 +102,8 @@ func recordGenerator(file string, text []byte, command string) {
 	}
 }
 
-// parsesAsModel reports whether a file declares something in the model language, and has no syntax error. The parser
-// recovers from errors, so it finds declarations in many other texts, such as a diff that quotes a model.
+// parsesAsModel reports whether a file has a statement of the model language before any syntax error. The parser
+// recovers from errors, so it finds later statements in many other texts, such as a diff that quotes a model.
 func parsesAsModel(file string) bool {
 	text, err := load.NewFiles(nil /* stdin */).Read(file)
 	isMarkup := bytes.IndexAny(text, "<{[%") == 0 // A large result would take long to parse.
@@ -111,5 +111,8 @@ func parsesAsModel(file string) bool {
 		return false
 	}
 	parsed, errs := syntax.Parse(file, text)
-	return len(errs) == 0 && len(parsed.Statements) > 0
+	if len(parsed.Statements) == 0 {
+		return false
+	}
+	return len(errs) == 0 || parsed.Statements[0].Extent().Pos.Offset < errs[0].Pos.Offset
 }

@@ -85,7 +85,9 @@ func eval(p *cli.Program, files []string, f *evalFlags) error {
 			return evalScenarios(p, files, names[1:], f)
 		}
 	}
-	f.Components = analyze.Method(f.method.Value) != analyze.Exact // An inexact component must not change the exit code.
+	// An inexact component, or a simulation that runs out of time, must not change the exit code.
+	mayFail := analyze.Method(f.method.Value) == analyze.Exact || f.verify && p.Timeout.Text != ""
+	f.Components = !mayFail
 	a, err := p.Load(files, &f.ModelFlags)
 	if err != nil {
 		return err
