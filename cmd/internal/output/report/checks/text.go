@@ -150,7 +150,7 @@ func planHint(reports ...Check) string {
 // hasPartialFix reports whether the fix of some requirement is known to help, but not enough.
 func (c Check) hasPartialFix() bool {
 	return slices.ContainsFunc(c.Requirements, func(r report.Requirement) bool {
-		return r.Fix != nil && r.Fix.Result != "" && !r.Fix.Enough && r.Fix.Undecided == "" && !r.Fix.AfterSpare
+		return r.Fix != nil && r.Fix.HasOutcome() && !r.Fix.Enough && r.Fix.Undecided == "" && !r.Fix.AfterSpare
 	})
 }
 
