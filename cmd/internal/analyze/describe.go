@@ -39,13 +39,14 @@ func describeSteps(rater *answer.Rater, plan *model.Plan) {
 	}
 }
 
-// describeFix sets the Names, the Storm and the Warnings of a fix. all holds its edits and those that are made with them.
+// describeFix sets the fields of a fix that follow from its edits. all holds its edits and those that are made with them.
 func describeFix(rater *answer.Rater, fix *model.Improvement, all []model.Edit) {
 	if rater == nil || fix.Edits == nil {
 		return
 	}
 	fix.Names = namesChangedBy(rater, *fix)
-	fix.AddsSpare = summary.AddsSpare(rater.System, *fix)
+	fix.AddsSpare = fix.AddsSpare || summary.AddsSpare(rater.System, *fix)
+	fix.Joins = joinedStandby(rater, *fix)
 	fix.Storm = ""
 	fix.Warnings = nil
 	if addedWarnings(rater, nil, all) == nil {
@@ -60,6 +61,23 @@ func describeFix(rater *answer.Rater, fix *model.Improvement, all []model.Edit) 
 			fix.Storm = d.Summary
 		}
 	}
+}
+
+// joinedStandby returns the name of the standby to which a fix adds members, or "".
+func joinedStandby(rater *answer.Rater, fix model.Improvement) string {
+	edited := rater.Load(fix.Edits)
+	if edited == nil || fix.Change.Kind() != model.RedundancyChange || !fix.Change.Adds() {
+		return ""
+	}
+	for _, old := range rater.System.Nodes {
+		hasGrown := func(n model.Node) bool {
+			return n.Kind == model.Standby && n.Name == old.Name && len(n.Children) > len(old.Children)
+		}
+		if old.Kind == model.Standby && old.Name != "" && slices.ContainsFunc(edited.Nodes, hasGrown) {
+			return old.Name
+		}
+	}
+	return ""
 }
 
 // addedWarnings returns the warnings and the notes on retry storms that the model has with the edits after, beyond those

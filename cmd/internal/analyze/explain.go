@@ -93,6 +93,7 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 		if err := a.summarizeExplained(ctx, e, opts.SummarizeAll); err != nil {
 			return nil, err
 		}
+		e.Notes = append(e.Notes, a.Caveats(ctx)...)
 	}
 	return e, nil
 }

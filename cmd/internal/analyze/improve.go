@@ -97,7 +97,7 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 		windowMisses = append(windowMisses, a.startWindowMiss(ctx, search.Rater, *plan))
 	}
 	improved.Notes = a.windowNotes(ctx, improved)
-	a.addStillMissed(ctx, improved, opts.reported)
+	a.addOtherRequirements(ctx, improved, opts.reported)
 	for i, plan := range improved.all() {
 		plan.WindowMiss = windowMisses[i]()
 	}
@@ -151,9 +151,9 @@ func (a *Analyzer) meetsAnyway(ctx context.Context, improved *Improved, goal *mo
 	})
 }
 
-// addStillMissed records in each plan the requirements without a plan that it leaves missed. Those on the windows of its
-// own service have notes instead.
-func (a *Analyzer) addStillMissed(ctx context.Context, improved *Improved, selected []*model.Requirement) {
+// addOtherRequirements records in each plan the requirements without a plan that it leaves missed, or meets as well. Those
+// on the windows of its own service have notes instead.
+func (a *Analyzer) addOtherRequirements(ctx context.Context, improved *Improved, selected []*model.Requirement) {
 	if selected == nil {
 		selected = a.Requirements()
 	}
@@ -178,9 +178,14 @@ func (a *Analyzer) addStillMissed(ctx context.Context, improved *Improved, selec
 	// The written file has the steps of another plan, if this one has none.
 	anySteps := slices.ContainsFunc(improved.Plans, func(p model.Plan) bool { return judge.SeemsReached(&p) && p.Steps != nil })
 	for _, plan := range improved.all() {
+		isNotItsGoal := func(q *model.Requirement) bool { return isOther(q) && (plan.Goal == nil || plan.Goal.Requirement != q) }
 		if plan.Steps != nil || !anySteps {
-			isNotItsGoal := func(q *model.Requirement) bool { return isOther(q) && (plan.Goal == nil || plan.Goal.Requirement != q) }
 			plan.StillMissed = improve.Missed(ctx, a.rater(improved.text), plan.Edits(), isNotItsGoal, staysMissed)
+		}
+		if plan.Steps != nil && plan.Reached && a.isQuick() {
+			half, cancel := answer.HalfTime(ctx)
+			plan.AlsoMet = improve.Fixed(half, a.rater(improved.text), plan.Edits(), isNotItsGoal)
+			cancel()
 		}
 	}
 }

@@ -147,6 +147,25 @@ func missionHint(name string) string {
 	return "Aim for a reliability instead: add a line such as `require " + name + ".reliability >= 99%` to the model."
 }
 
+// higherTarget returns an availability for the named service to aim for. That is its next nine, if that is quick to find.
+func (a *Analyzer) higherTarget(ctx context.Context, name string) string {
+	const usual = "99.99%"
+	if !a.isQuick() {
+		return usual
+	}
+	half, cancel := answer.HalfTime(ctx)
+	defer cancel()
+	found, err := a.Results(half, Question{Targets: []string{name}, LongRun: true})
+	if err != nil {
+		return usual
+	}
+	down, _ := found.Results[0].Find(model.Unavailability)
+	if !(down.Value > summary.Negligible && down.Value < 1) {
+		return usual
+	}
+	return summary.NextNine(down.Value)
+}
+
 // noGoalError returns an error that explains why the requirements set no goal. It names those that are not met,
 // or else suggests the flag --to for the services in names.
 func (a *Analyzer) noGoalError(ctx context.Context, names []string) error {
@@ -169,11 +188,12 @@ func (a *Analyzer) noGoalError(ctx context.Context, names []string) error {
 			unmet = append(unmet, summary.StatusVerb(status)+" "+lists.And(texts))
 		}
 	}
+	example := "`--to " + a.higherTarget(ctx, names[0]) + "`"
 	if unmet != nil {
-		return failure.Invalid("Run `nines check` for fixes, or give a target such as `--to 99.99%`.",
+		return failure.Invalid("Run `nines check` for fixes, or give a target such as "+example+".",
 			"The model %s, but `nines improve` plans only for downtime, outages and time to failure.", strings.Join(unmet, ", and "))
 	}
-	hint := "Give a target, such as `--to 99.99%`."
+	hint := "Give a target, such as " + example + "."
 	if slices.ContainsFunc(story.Verdicts, func(v model.Verdict) bool { return summary.FocusOn(v.Requirement).IsSet() }) {
 		return failure.Invalid(hint, "There is nothing to improve, because the model has no outages to limit.")
 	}

@@ -168,6 +168,17 @@ func (a *Analyzer) knownResults() []model.Result {
 	return known
 }
 
+// isSmall reports whether the model is small enough for side results that the user has not asked for.
+func (a *Analyzer) isSmall() bool {
+	const maxParts = 20
+	return len(a.System.Parts) <= maxParts
+}
+
+// isQuick reports whether the model is small, and none of its results so far had to be simulated.
+func (a *Analyzer) isQuick() bool {
+	return a.isSmall() && !slices.ContainsFunc(a.knownResults(), func(r model.Result) bool { return judge.IsSimulated(&r) })
+}
+
 // mergedResults returns one result for each target, with all its remembered values as the outputs print them: the
 // first final value of each measure, and the simulated time to failure.
 func (a *Analyzer) mergedResults() []model.Result {

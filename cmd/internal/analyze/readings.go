@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/pitfall"
 	"nines/cmd/internal/analyze/pitfall/reading"
 	"nines/model"
@@ -22,6 +23,17 @@ func (a *Analyzer) Misreadings(ctx context.Context, results []model.Result) []mo
 		return notes
 	}
 	return slices.DeleteFunc(notes, a.Source.Ignores)
+}
+
+// Caveats returns the notes on other readings for a command other than eval and check, if they are quick to find. It leaves
+// out those that the compiler has reported.
+func (a *Analyzer) Caveats(ctx context.Context) []model.Diagnostic {
+	if a.OnlyComponents || !a.isQuick() {
+		return nil
+	}
+	half, cancel := answer.HalfTime(ctx)
+	defer cancel()
+	return WithoutRestated(a.readingNotes(half, nil), a.Diagnostics)
 }
 
 // readingNotes returns the notes on the other readings of the model that matter most. results may be nil.

@@ -128,13 +128,18 @@ func (a *Analyzer) newSimulated(
 	if !found.Partial {
 		focused = a.simulatedFocuses(ctx, subjects, found.Results, verdicts, opts.Seed)
 	}
+	isLimited := found.Partial || opts.Runs > 0 || opts.Time > 0
+	var caveats []model.Diagnostic
+	if !isLimited {
+		caveats = a.Caveats(ctx)
+	}
 	return &Simulated{
-		Verdicts:   a.withOtherVerdicts(ctx, verdicts, found.Partial || opts.Runs > 0 || opts.Time > 0),
+		Verdicts:   a.withOtherVerdicts(ctx, verdicts, isLimited),
 		Focused:    focused,
 		Subjects:   subjects,
 		Risks:      risks,
 		Results:    found.Results,
-		Notes:      found.Diagnostics,
+		Notes:      slices.Concat(found.Diagnostics, caveats),
 		Simulation: simulation,
 		Methods:    found.Methods,
 		Converged:  converged,
@@ -157,17 +162,13 @@ func (a *Analyzer) judgeAverages(results []model.Result) (verdicts []model.Verdi
 	return verdicts
 }
 
-// maxPartsToDecide is the size up to which a simulation also decides the requirements that its intervals do not cover.
-// In a larger model that can take long, and the user may have chosen to simulate for that reason.
-const maxPartsToDecide = 20
-
 // withOtherVerdicts returns a verdict on every requirement, given those on the averages of a simulation. The others are
 // decided as by Evaluate, if the model is small and the user has not limited or stopped the work.
 func (a *Analyzer) withOtherVerdicts(ctx context.Context, verdicts []model.Verdict, isLimited bool) (all []model.Verdict) {
 	indexOf := func(q *model.Requirement) int {
 		return slices.IndexFunc(verdicts, func(v model.Verdict) bool { return v.Requirement == q })
 	}
-	if !isLimited && len(a.System.Parts) <= maxPartsToDecide {
+	if !isLimited && a.isSmall() {
 		half, cancel := answer.HalfTime(ctx)
 		defer cancel()
 		others := slices.DeleteFunc(a.Requirements(), func(q *model.Requirement) bool { return indexOf(q) >= 0 })

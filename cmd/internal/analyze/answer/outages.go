@@ -134,9 +134,14 @@ func gapToSteadyState(sys *model.System, x *summary.Focused) float64 {
 // unless their shares add up.
 func setOutageCauses(sys *model.System, x *summary.Focused, list []model.Importance, shareError float64) {
 	modeNames := map[model.Pos]string{}
+	soleModes := map[[2]string]model.Pos{} // by the name and the kind of the cause
 	for i := range sys.Parts {
-		for k, m := range sys.Parts[i].Modes {
-			modeNames[m.Pos] = cmp.Or(modeNames[m.Pos], sys.Parts[i].ModeName(k))
+		part := &sys.Parts[i]
+		for k, m := range part.Modes {
+			modeNames[m.Pos] = cmp.Or(modeNames[m.Pos], part.ModeName(k))
+		}
+		if e := sys.PartEvent(i); len(part.Modes) == 1 {
+			soleModes[[2]string{e.Name, e.Cause}] = part.Modes[0].Pos
 		}
 	}
 	var causes []model.Cost
@@ -148,6 +153,11 @@ func setOutageCauses(sys *model.System, x *summary.Focused, list []model.Importa
 		modes := list[k+1:]
 		if end := slices.IndexFunc(modes, func(i model.Importance) bool { return !i.Mode }); end >= 0 {
 			modes = modes[:end]
+		}
+		if pos, isSole := soleModes[[2]string{whole.Name, whole.Cause}]; isSole { // The engines list no sole mode.
+			sole := whole
+			sole.Pos = pos
+			modes = []model.Importance{sole}
 		}
 		causes = append(causes, byMode(x, whole, modes, modeNames, shareError)...)
 		total += whole.Outages

@@ -15,7 +15,7 @@ func FindFor(ctx context.Context, q *model.Requirement, x *summary.Focused, opts
 	opts.Rater = byDowntime.Focused(x)
 	opts.Allowed = x.Focus.Allowed(q)
 	opts.limit = q
-	plan, err := Find(ctx, x.Target.Name, opts)
+	plan, err := findGrowing(ctx, x.Target.Name, opts)
 	if err != nil {
 		return nil, err
 	}

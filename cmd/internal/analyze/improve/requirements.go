@@ -55,6 +55,26 @@ func Missed(
 	return texts
 }
 
+// Fixed is the opposite of Broken: it returns the requirements that are missed, but would be met with the edits.
+func Fixed(
+	ctx context.Context, rater *answer.Rater, edits []model.Edit, isCandidate func(*model.Requirement) bool,
+) (texts []string) {
+	c, changed := quickCheck(rater, edits, isCandidate)
+	if changed == nil {
+		return nil
+	}
+	for _, q := range answer.Requirements(c.sys, nil) {
+		if !isCandidate(q) || c.engines.Statuses(ctx, c.sys, q)[0] != model.Fail {
+			continue
+		}
+		restated := changed.Restated(q, c.sys)
+		if restated != nil && c.engines.Statuses(ctx, changed, restated)[0] == model.Pass {
+			texts = append(texts, textOf(q))
+		}
+	}
+	return texts
+}
+
 // quickCheck returns a check of some requirements, and the model with the edits. That is nil if there is nothing to
 // check.
 func quickCheck(

@@ -103,8 +103,12 @@ type comparison struct {
 
 // String returns a clause such as "the downtime of `shop` is 5 min per year, not 1 h".
 func (c *comparison) String() string {
-	return fmt.Sprintf("the downtime of `%s` is %s per year, not %s",
-		c.target.Name, downtimeText(c.changed, c.changedTarget), downtimeText(c.written, c.target))
+	subject := "`" + c.target.Name + "`"
+	if service, length, isView := strings.Cut(c.target.Name, " over "); isView && c.target.Over > 0 {
+		subject = "`" + service + "` in outages over " + length
+	}
+	return fmt.Sprintf("the downtime of %s is %s per year, not %s",
+		subject, downtimeText(c.changed, c.changedTarget), downtimeText(c.written, c.target))
 }
 
 // downtimeText formats an unavailability of t as its yearly downtime.

@@ -15,6 +15,7 @@ import (
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/render"
 	"nines/cmd/internal/output/report/plans"
+	"nines/cmd/internal/words/summary"
 	"nines/dsl/edit"
 	"nines/model"
 	"nines/model/encoding/textfile"
@@ -30,7 +31,7 @@ type improveFlags struct {
 	failoverTime flagtype.Duration // the failover time of an added replica
 	keep         []string          // the names of what must not change
 	soften       softenings
-	fewest       bool             // minimize the number of changes, regardless of prices and second vendors
+	fewest       bool             // minimize the number of changes, regardless of prices and second providers
 	all          bool             // show every note
 	write        string           // the file for the changed model, or ""
 	picture      cli.PictureFlags // --plot and the appearance of its chart
@@ -64,7 +65,7 @@ func ImproveCommand(p *cli.Program) *cobra.Command {
 		Short: "Find the changes that reach a target or meet a requirement",
 		Long: `improve looks for a short list of changes that reach an availability target.
 It tries settings such as a canary or a faster failover, more replicas and
-zones, and the model's own scenarios. It adds a second vendor only if those are
+zones, and the model's own scenarios. It adds a second provider only if those are
 not enough. A plan must not break a requirement that is met today.
 
 Softening a dependency changes what your product does, so a plan does that only
@@ -76,7 +77,7 @@ also for one that must be met in most windows. It also plans for requirements on
 outages, MTTF and reliability, and then assumes instant failover. If the model
 has both kinds, that second plan is only advice.
 
-If the model has prices, it minimizes the number of second vendors, then the
+If the model has prices, it minimizes the number of second providers, then the
 number of changes that have no price, such as faster repairs, and then the
 monthly cost.
 
@@ -98,7 +99,7 @@ exits with 3 if the model lacks an input that is needed to confirm the plan.`,
 	flags.Func("soften",
 		"allow making the dependency `NAME` optional, or with NAME=T, riding out its outages for T (repeatable)",
 		f.soften.Set)
-	flags.BoolVar(&f.fewest, "fewest", false, "minimize the number of changes, regardless of prices and second vendors")
+	flags.BoolVar(&f.fewest, "fewest", false, "minimize the number of changes, regardless of prices and second providers")
 	flags.BoolVar(&f.all, "all", false, "show every note")
 	flags.StringVar(&f.write, "write", "", "save the model with the changes as `FILE`")
 	f.picture.BindPlot(c, "plot", "the effect of each change")
@@ -154,6 +155,8 @@ func improve(p *cli.Program, files []string, f *improveFlags) error {
 	}
 	r := present.Improved(a, improved)
 	r.Complete = f.all
+	r.HasFailoverTime = f.failoverTime.Text != ""
+	r.Diagnostics = append(r.Diagnostics, a.Caveats(p.Ctx)...)
 
 	reached := improved.Reached()
 	if f.write != "" && reached {
@@ -203,7 +206,9 @@ func improveOutcome(p *cli.Program, improved *analyze.Improved, f *improveFlags)
 		return nil
 	case f.write != "":
 		hint := "Choose a lower target with `--to`."
-		if improved.Plans[0].Goal != nil {
+		if plan := &improved.Plans[0]; summary.NeedsMoreReplicas(plan) {
+			hint = "Make the changes by hand, and run the command again."
+		} else if plan.Goal != nil {
 			hint = "Relax the requirement, or add your own change as a `scenario`."
 		}
 		return exit.Unmet(hint, "%s was not written, because no plan reaches the target.", f.write)

@@ -64,16 +64,20 @@ func Wrap(text string, width int) []string {
 func belongTogether(words []string, n int) bool {
 	before := words[n-1]
 	insideCode := strings.Count(strings.Join(words[:n], ""), "`")%2 == 1 // a backtick is still open
-	// "≈" stays with the word after it, and "±" with the words on both sides.
-	afterMark := before == quantity.ApproxSign || before == quantity.SimulatedSign
-	besideMark := afterMark || words[n] == quantity.SimulatedSign
+	besideMark := slices.Contains(prefixSigns, before) || slices.Contains(infixSigns, before) || slices.Contains(infixSigns, words[n])
 	unitOfNumber := endsInDigit(before) && isUnit(words[n])
 	isLineNumber := strings.TrimPrefix(before, "(") == "line"
 	return isLineNumber || insideCode || besideMark || unitOfNumber
 }
 
+// A prefix sign stays on the line of the word after it, and an infix sign with the words on both sides.
+var (
+	prefixSigns = []string{quantity.ApproxSign, "<", ">", "≤"}
+	infixSigns  = []string{quantity.SimulatedSign, "–", "×"}
+)
+
 // units lists the words that stay on the line of the number before them.
-var units = []string{"%", "y", "d", "h", "min", "s", "ms", "µs", "ns"}
+var units = []string{"%", "y", "mo", "d", "h", "min", "s", "ms", "µs", "ns"}
 
 // isUnit reports whether word is a unit of time or "%", ignoring punctuation after it.
 func isUnit(word string) bool { return slices.Contains(units, strings.TrimRight(word, ".,:;)")) }

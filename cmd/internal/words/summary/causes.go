@@ -69,7 +69,7 @@ func rankedCauses(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) 
 	if rest.Share < minShare {
 		rest = Cause{}
 	} else if len(rows) <= fewCauses {
-		return rows, Cause{}
+		return rows[:countAbove(rows, math.SmallestNonzeroFloat64)], Cause{}
 	}
 	return rows[:listed], rest
 }

@@ -215,6 +215,9 @@ func (n *Names) causeLabel(c Cause) label {
 		}
 	}
 	l.kind = c.Kind()
+	if c.Cause == "takeover" && c.Modes == nil && n.MayNotSwitch(c.Cost.Name) {
+		l.kind += " and failed failovers"
+	}
 	return l
 }
 

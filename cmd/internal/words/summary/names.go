@@ -133,6 +133,9 @@ func (n *Names) setTitle(name, title string) {
 	}
 }
 
+// MayNotSwitch reports whether name is that of a standby whose failovers can fail.
+func (n *Names) MayNotSwitch(name string) bool { return n.mayNotSwitch[model.Unindexed(name)] }
+
 // isShared reports whether the title of a declaration could mean another one. Only a service can be mistaken for a
 // service, and a member may have the title of its group.
 func (n *Names) isShared(name, title string) bool {
@@ -181,7 +184,7 @@ func (n *Names) Fix(fix model.Improvement) model.Improvement {
 	if fix.Change == model.Adopt { // its subject is a scenario
 		return fix
 	}
-	if fix.Change == model.HalfRepair && fix.Subject.Cause == "takeover" && n.mayNotSwitch[model.Unindexed(fix.Subject.Name)] {
+	if fix.Change == model.HalfRepair && fix.Subject.Cause == "takeover" && n.MayNotSwitch(fix.Subject.Name) {
 		fix.Subject.Detail = "when it works" // The cause of downtime with that name includes the failed failovers.
 	}
 	// The title has an index only if the fix changes one particular component and does not add another.

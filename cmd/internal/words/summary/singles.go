@@ -12,9 +12,14 @@ func IsSinglePoint(e model.Event) bool {
 	return !isFailover && e.How != model.Lost.String() && e.Subject() == e.Name
 }
 
+// PossibleSingles returns the events of x that make requests fail by themselves, except those that never occur.
+func PossibleSingles(x *model.Explanation) []model.Single {
+	return lists.Filter(x.Singles, func(s model.Single) bool { return s.Probability != 0 || s.Outages > 0 })
+}
+
 // SinglePoints returns the single points of failure in x.
 func SinglePoints(x *model.Explanation) []model.Single {
-	return lists.Filter(x.Singles, func(s model.Single) bool { return IsSinglePoint(s.Event) })
+	return lists.Filter(PossibleSingles(x), func(s model.Single) bool { return IsSinglePoint(s.Event) })
 }
 
 // CountSinglePoints returns how many of the causes in x are due to a single point of failure, and the largest share of

@@ -228,8 +228,12 @@ func SpareHint(sys *model.System, cause model.Cost) string {
 	if count < 2 {
 		return ""
 	}
-	return fmt.Sprintf("all %d replicas of %s are needed. If a spare could replace any of them, write `%d of %s x %d`",
-		count, part.Template, count, part.Template, count+1)
+	all := fmt.Sprintf("all %d", count)
+	if count == 2 {
+		all = "both"
+	}
+	return fmt.Sprintf("%s replicas of %s are needed. If a spare could replace any of them, write `%d of %s x %d`",
+		all, part.Template, count, part.Template, count+1)
 }
 
 // AddsSpare reports whether a fix adds a replica to several that are all needed.

@@ -69,7 +69,7 @@ func (v TargetView) FixesAndRemarks() (t layout.Block, unlisted []string) {
 	if v.Complete && v.Untried >= minUntried { // Untried is the largest share that the skipped fixes could save
 		unlisted = append(unlisted, "Some other fixes were not tried, to keep the answer quick.")
 	}
-	if v.focused == nil && !v.InProbabilities() && v.Down < Negligible {
+	if v.focused == nil && !v.InProbabilities() && v.Down < summary.Negligible {
 		t.Footnotes = append(t.Footnotes, "These savings hardly matter. Real downtime is more likely to come from what the "+
 			"model leaves out, such as a shared zone or bad deploys.")
 	}
@@ -169,6 +169,9 @@ func (v TargetView) fixFootnotes(fixes classifiedFixes) []string {
 	lines := append(AdviceAssumptions(listed, NoFlagHint), Risks(&v.Report, listed)...)
 	if v.focused == nil && !v.InProbabilities() && slices.ContainsFunc(listed, v.savesWholeCombinations) {
 		lines = append(lines, "A fix can save more than the share of its cause, because the failures of a combination split its downtime.")
+	}
+	if slices.ContainsFunc(listed, func(fix model.Improvement) bool { return fix.Joins != "" && v.Names().MayNotSwitch(fix.Joins) }) {
+		lines = append(lines, "A further spare helps because a standby tries it when a failover fails.")
 	}
 	// Explain the marks on simulated savings, unless the total downtime is simulated too.
 	hasInterval := func(fix model.Improvement) bool {

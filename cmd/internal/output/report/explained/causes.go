@@ -280,9 +280,6 @@ func (v TargetView) unlistedSinglePoints(rows []summary.Cause) []string {
 		if s.Cause == moduleCause { // SinglePointsRemark reports these
 			continue
 		}
-		if s.Probability == 0 { // The model says that it never fails.
-			continue
-		}
 		name := s.Name
 		// The downtime of a standby of services is listed under the failures inside it.
 		isStandby := func(wait model.Cost) bool { return wait.Name == name || wait.Name == model.ParseName(name).Owner() }
@@ -336,7 +333,7 @@ func (v TargetView) SinglePointsRemark() string {
 		return "Some requests fail even when every component is up."
 	case len(v.Singles) == 0 && v.Cuts.Count == nil:
 		return "The single points of failure are unknown."
-	case len(v.Singles) == 0:
+	case summary.PossibleSingles(v.Explanation) == nil:
 		return "There is no single point of failure."
 	case summary.SinglePoints(v.Explanation) == nil:
 		return "There is no single point of failure, but one failure can make requests fail until detection or failover."
@@ -398,14 +395,20 @@ func (v TargetView) OutageCauses() layout.Block {
 func (v TargetView) DomainLossTable() layout.Block {
 	t := layout.Block{Align: "ll"}
 	var first model.Loss // of the current row
+	var joint string
 	for _, l := range v.Losses {
 		if len(t.Rows) > 0 && v.sameOutcome(first, l) {
 			lastRow := t.Rows[len(t.Rows)-1]
-			lastRow[0] = safe.Text(first.Domain.Name) + " to " + safe.Text(l.Domain.Name) // as in "zone[1] to zone[3]"
+			lastRow[0] = safe.Text(first.Domain.Name) + joint + safe.Text(l.Domain.Name)
+			joint = " to " // as in "zone[1] to zone[3]"
 			continue
 		}
 		first = l
+		joint = " or "
 		t.Rows = append(t.Rows, []string{v.EventLabel(l.Domain), safe.Text(v.lossOutcome(l))})
+	}
+	if slices.ContainsFunc(v.Losses, func(l model.Loss) bool { return l.Up && l.Failover != nil && !l.Failover.Certain }) {
+		t.Footnotes = []string{"What may happen depends on which replica is active, or how the domain fails."}
 	}
 	return t.WithCaption("If one failure domain goes down")
 }

@@ -87,7 +87,8 @@ func (v TargetView) listedCutGroups() []cutGroup {
 		}
 		negligible := v.amountOf(k) < minListed*v.Down                                        // false if the amount is unknown (NaN)
 		isUnranked := math.IsNaN(v.amountOf(k)) && summary.SinglePoints(v.Explanation) != nil // the single points of failure say more
-		if (negligible || isUnranked) && !v.wantsCutSets() {
+		isOtherLoss := v.Focuses[v.Target.Name] != nil && !v.InProbabilities()                // It has no amount, or only a downtime.
+		if (negligible || isUnranked || isOtherLoss) && !v.wantsCutSets() {
 			continue
 		}
 		// joint is sorted by probability, so a truncation can cut through only the groups that are as unlikely as its

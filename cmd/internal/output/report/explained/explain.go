@@ -280,27 +280,10 @@ func (v TargetView) improveSuggestion() string {
 	switch {
 	case missesSLO:
 		return command + " looks for changes that meet the SLO."
-	case v.Down > Negligible:
-		return command + " --to " + NextNine(v.Down) + purpose
+	case v.Down > summary.Negligible:
+		return command + " --to " + summary.NextNine(v.Down) + purpose
 	}
 	return ""
-}
-
-// Negligible is the unavailability of a second a year. Below it, no further nine is suggested.
-const Negligible = 1 / model.Year
-
-// NextNine returns the availability with the next whole number of nines, such as "99.99%" if down is 0.0005.
-func NextNine(down float64) string {
-	const roundingMargin = 1e-9 // keeps a rounding error from turning 3 nines into 2.999...
-	current := -math.Log10(down)
-	nines := int(math.Floor(current+roundingMargin)) + 1
-	switch nines {
-	case 1:
-		return "90%"
-	case 2:
-		return "99%"
-	}
-	return "99." + strings.Repeat("9", nines-2) + "%"
 }
 
 // requirements lists the verdicts on the `survives` requirements, in the order of the file.
@@ -354,7 +337,10 @@ func (v TargetView) blocks() []layout.Block {
 
 // SummaryBlock returns the headline of the service and the lines below it.
 func (v TargetView) SummaryBlock() layout.Block {
-	return report.SummaryBlock(v.describe(), v.Diagnostics)
+	s := v.describe()
+	t := report.SummaryBlock(s, v.Diagnostics)
+	t.Footnotes = append(t.Footnotes, v.DefaultMission(s, v.Result)...)
+	return t
 }
 
 // describe returns the summary that `nines eval` gives of the service, with some more lines. In three cases it returns

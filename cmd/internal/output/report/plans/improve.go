@@ -25,6 +25,8 @@ type Improved struct {
 	Plans   []model.Plan
 	Further []model.Plan // advice, which has no effect on the exit code or on the written model
 	Written string       // the file to which the changed model was written; "" for none
+
+	HasFailoverTime bool // the user has set the failover time of an added replica
 }
 
 // requiredMark is in front of a change without which the target cannot be reached.
@@ -96,7 +98,9 @@ func (r *Improved) exactness() string {
 			if isMarkedPlan(p) && p.Goal == nil {
 				v = model.Value{Measure: v.Measure, Method: model.Approximate, Value: v.Value}
 			}
-			shown = append(shown, summary.Shown{Value: v})
+			if p.Windows == nil || v.Method != model.Exact { // Otherwise the simulated shares would be called calculated.
+				shown = append(shown, summary.Shown{Value: v})
+			}
 		}
 		if w := p.Windows; w != nil {
 			shown = append(shown, summary.Shown{Value: w.Before}, summary.Shown{Value: w.After})
@@ -166,13 +170,13 @@ func (r *Improved) nextStep() string {
 		}
 		lower := "lower the target with --to"
 		if p.Goal != nil {
-			lower = "lower the target in the model"
+			lower = "choose an easier limit in the model"
 		}
 		if p.Breaks != nil {
 			return "relax " + report.QuotedRequirements(p.Breaks) + ", or " + lower + "."
 		}
-		if !p.Reached && p.Goal != nil && growsLargestCause(&p) {
-			return "make these changes and run this command again, because a plan adds only one replica to each group."
+		if summary.NeedsMoreReplicas(&p) {
+			return "make these changes and run this command again, to add further replicas."
 		}
 		if r.spareHint(&p) != "" {
 			return "add the spare to the model if it would work, and run this command again."
@@ -205,8 +209,8 @@ func (r *Improved) nextStep() string {
 	case len(r.Plans) > 0 && r.Plans[0].Goal != nil:
 		return "state a stricter limit in the model, to get the changes that reach it."
 	case len(r.Plans) > 0: // the goals are met without changes, so suggest a higher one if that makes sense
-		if unavailability := r.Plans[0].Before.Value; unavailability > explained.Negligible {
-			return "--to " + explained.NextNine(unavailability) + " finds the changes for a higher target."
+		if unavailability := r.Plans[0].Before.Value; unavailability > summary.Negligible {
+			return "--to " + summary.NextNine(unavailability) + " finds the changes for a higher target."
 		}
 	}
 	return "nines explain shows the causes of downtime."
@@ -307,7 +311,7 @@ func (r *Improved) SummaryBlock(p *model.Plan) layout.Block {
 	sentences = append(sentences, r.searchRemarks(p)...)
 	sentences = append(sentences, lists.WithoutEmpty(withoutVendorText(p))...)
 	if p.SkippedVendors != nil {
-		sentences = append(sentences, "A second vendor for "+safe.Text(model.JoinNames(p.SkippedVendors))+
+		sentences = append(sentences, "A second provider for "+safe.Text(model.JoinNames(p.SkippedVendors))+
 			" may shorten the plan, but is a last resort unless you run `nines improve --fewest`.")
 	}
 	sentences = append(sentences, r.requirementRemarks(p)...)
@@ -321,6 +325,10 @@ func (r *Improved) SummaryBlock(p *model.Plan) layout.Block {
 		sentences = append(sentences, causes)
 	}
 	sentences = append(sentences, lists.WithoutEmpty(r.furtherCut(p))...)
+	if p.Goal != nil && !p.Reached && r.HasFailoverTime {
+		sentences = append(sentences, "With --takeover, a second replica of a single component is a standby, "+
+			"and each of its failovers is an outage.")
+	}
 	if hint := r.spareHint(p); hint != "" {
 		sentences = append(sentences, "No spare was tried: "+safe.Text(hint)+".")
 	}
@@ -346,11 +354,14 @@ func (r *Improved) spareHint(p *model.Plan) string {
 }
 
 // requirementRemarks returns sentences on the other requirements: those that have restricted a plan, and those that it
-// leaves missed. The outcome names those that keep it from its goal.
+// meets or leaves missed. The outcome names those that keep it from its goal.
 func (r *Improved) requirementRemarks(p *model.Plan) (sentences []string) {
 	if p.Obstacles != nil && p.Breaks == nil {
 		quoted := report.QuotedRequirements(p.Obstacles)
 		sentences = append(sentences, "Another plan was ruled out, because it would break "+quoted+".")
+	}
+	if p.AlsoMet != nil {
+		sentences = append(sentences, "With "+theChanges(p)+", the model also meets "+report.QuotedRequirements(p.AlsoMet)+".")
 	}
 	missed := lists.Filter(p.StillMissed, func(text string) bool { return !slices.Contains(p.Breaks, text) })
 	switch {
@@ -423,20 +434,12 @@ func windowMissText(p *model.Plan) string {
 	return lead + summary.MissedWindows(*p.WindowMiss, quantity.Brief) + " (simulated)."
 }
 
-// growsLargestCause reports whether a plan adds a replica to the component that causes most of the remaining loss.
-func growsLargestCause(p *model.Plan) bool {
-	declared := func(name string) string { return model.Unindexed(name[strings.LastIndexByte(name, '.')+1:]) }
-	return slices.ContainsFunc(p.Steps, func(s model.Step) bool {
-		return s.Change == model.OneMore && (p.Left == nil || declared(p.Left[0].Subject()) == declared(s.Subject.Name))
-	})
-}
-
 // withoutVendorText says how far the other changes get, if a plan resorts to a second vendor. Otherwise it returns "".
 func withoutVendorText(p *model.Plan) string {
 	if p.WithoutVendor == nil || !summary.PlanNeedsProvider(p) {
 		return ""
 	}
-	const nothingHelps = "None of the changes tried helps without a second vendor."
+	const nothingHelps = "None of the changes tried helps without a second provider."
 	if p.Goal != nil {
 		f := summary.FocusOfPlan(p)
 		if rateLeft := p.WithoutVendor.Value / f.Loss(p.Goal.Before).Value; !(1-rateLeft >= summary.LeastSaving) {
@@ -444,9 +447,9 @@ func withoutVendorText(p *model.Plan) string {
 		}
 		share := 1 - f.AmountAt(p.WithoutVendor.Value)/f.AmountOf(p.Goal.Before)
 		if share < summary.LeastSaving { // A failure is nearly certain either way.
-			return "Without a second vendor, the changes tried are far from enough."
+			return "Without a second provider, the changes tried are far from enough."
 		}
-		return "Without a second vendor, the changes tried reduce " + f.AmountName() + " by about " +
+		return "Without a second provider, the changes tried reduce " + f.AmountName() + " by about " +
 			summary.WholePercent(share) + " at best."
 	}
 	best := planAvailability(p, p.WithoutVendor.Value)
@@ -459,7 +462,7 @@ func withoutVendorText(p *model.Plan) string {
 		}
 		best = quantity.InProse(*p.WithoutVendor) + " good windows"
 	}
-	return "Without a second vendor, the changes tried reach " + best + " at best."
+	return "Without a second provider, the changes tried reach " + best + " at best."
 }
 
 // searchRemarks returns the sentences, if any, that qualify the result of the search. For a plan that reaches its goal,
@@ -542,7 +545,7 @@ func (r *Improved) prices(p *model.Plan) (sentences []string) {
 		text := quantity.Plural(unpriced, "1 of the changes has no price.", "%d of the changes have no price.")
 		using := " Using only changes that have a price"
 		if p.VendorsLast {
-			using += " and need no second vendor"
+			using += " and need no second provider"
 		}
 		if p.Bought > p.Allowed || p.Windows != nil {
 			text += using + " reaches " + planAvailability(p, p.Bought) + " at best."

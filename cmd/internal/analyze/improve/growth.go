@@ -1,0 +1,97 @@
+package improve
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A fix grows a group to its next useful size. Without repair, that gains far less than a nine, so a plan for a time to
+// failure may need the same fix several times.
+
+const (
+	maxGrowthRounds = 8   // further searches for one plan
+	leastGrowthGain = 0.1 // the share of the loss that a round must remove for the next to be tried
+)
+
+// findGrowing is like Find. While the goal is out of reach, it searches again, and lets the group that causes most of the
+// remaining loss grow further. It returns the first plan unless a later one reaches the goal.
+func findGrowing(ctx context.Context, target string, opts Options) (*model.Plan, error) {
+	first, err := Find(ctx, target, opts)
+	if err != nil || first.Partial || !isOutOfReach(first) {
+		return first, err
+	}
+	opts.repeats = map[model.Pos]int{}
+	plan := first
+	for range maxGrowthRounds {
+		group, found := groupToGrow(plan, opts)
+		if !found {
+			break
+		}
+		opts.repeats[group]++
+		next, err := Find(ctx, target, opts)
+		if err != nil || next.Partial {
+			break
+		}
+		if next.Reached {
+			next.Proven = false // Other sizes were not tried.
+			for i := range next.Steps {
+				next.Steps[i].Needed = false
+			}
+			return next, nil
+		}
+		if !isOutOfReach(next) || next.After.Value > (1-leastGrowthGain)*plan.After.Value {
+			break
+		}
+		plan = next
+	}
+	return first, nil
+}
+
+// groupToGrow returns the position of the group with the largest remaining loss, among those that a plan enlarges.
+func groupToGrow(plan *model.Plan, opts Options) (group model.Pos, found bool) {
+	largest := 0.0
+	for _, step := range plan.Steps {
+		share := summary.ShareLeftIn(plan, step.Improvement)
+		if share > largest && share >= leastGrowthGain && raisesCount(step.Improvement, opts) {
+			largest = share
+			group = step.Subject.Pos
+		}
+	}
+	return group, largest > 0
+}
+
+// raisesCount reports whether a fix does nothing but raise the number of replicas in the group of its subject.
+func raisesCount(fix model.Improvement, opts Options) bool {
+	return fix.Change.Adds() && slices.Equal(fix.Edits, opts.Rater.Text.Grow([]model.Pos{fix.Subject.Pos}, replicasAdded(fix)))
+}
+
+func replicasAdded(fix model.Improvement) int {
+	if fix.Change == model.TwoMore {
+		return cmp.Or(fix.Added, 2)
+	}
+	return 1
+}
+
+// repeated returns a fix that is made as often as the options ask. If that is more than once, the result is not rated.
+func (p *planner) repeated(fix model.Improvement) model.Improvement {
+	repeats := p.opts.repeats[fix.Subject.Pos]
+	if repeats == 0 || !raisesCount(fix, p.opts) {
+		return fix
+	}
+	grown := fix
+	grown.Change = model.TwoMore
+	grown.Added = (1 + repeats) * replicasAdded(fix)
+	grown.AddsSpare = summary.AddsSpare(p.sys, fix)
+	grown.Edits = p.opts.Rater.Text.Grow([]model.Pos{fix.Subject.Pos}, grown.Added)
+	grown.Where = ""
+	grown.Saved = math.NaN()
+	if len(grown.Edits) != len(fix.Edits) { // They would raise a quorum too.
+		return fix
+	}
+	return grown
+}
