@@ -16,7 +16,7 @@ const maxTries = 4
 func (ck *Checker) AddWarnings() {
 	if len(ck.Sys.Targets) == 0 {
 		w := ck.ReportAt("W125", model.Pos{File: ck.Root.Source.Name, Line: 1, Column: 1, EndLine: 1, EndColumn: 1},
-			"There are no results to report: the model has no service, system or store.").
+			"The model has no service, system or store to analyze.").
 			Help("Add a service, such as `service shop { needs %s }`.", ck.likelyDependency())
 		if slices.ContainsFunc(ck.Sys.Parts, func(p model.Part) bool { return p.Kind == model.Component }) {
 			w.Help("Add a service, such as `service shop { needs %s }`. Without one, `nines eval` lists the components.",

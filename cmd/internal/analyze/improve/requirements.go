@@ -50,7 +50,7 @@ func Missed(
 	c.staysMissed = staysMissed
 	var texts []string
 	for _, q := range c.missed(ctx, changed) {
-		texts = append(texts, textOf(q))
+		texts = append(texts, TextOf(q))
 	}
 	return texts
 }
@@ -69,7 +69,7 @@ func Fixed(
 		}
 		restated := changed.Restated(q, c.sys)
 		if restated != nil && c.engines.Statuses(ctx, changed, restated)[0] == model.Pass {
-			texts = append(texts, textOf(q))
+			texts = append(texts, TextOf(q))
 		}
 	}
 	return texts
@@ -95,8 +95,8 @@ func quickCheck(
 	}, changed
 }
 
-// textOf returns the source text of a requirement, without the leading "require".
-func textOf(q *model.Requirement) string { return strings.TrimPrefix(q.Text, "require ") }
+// TextOf returns the source text of a requirement, without the leading "require".
+func TextOf(q *model.Requirement) string { return strings.TrimPrefix(q.Text, "require ") }
 
 // broken returns the requirements that the original system meets and the changed system misses. Each is returned as
 // its source text, without the leading "require". Undecided requirements do not count.
@@ -104,7 +104,7 @@ func (c *requirementCheck) broken(ctx context.Context, changed *model.System) []
 	var broken []string
 	for _, q := range c.missed(ctx, changed) {
 		if original := c.sys.Restated(q, changed); original == nil || c.wasMet(ctx, original) {
-			broken = append(broken, textOf(q))
+			broken = append(broken, TextOf(q))
 		}
 	}
 	if c.obstacles == nil {

@@ -49,7 +49,7 @@ func WindowNotes(
 			Severity: model.Note,
 			Code:     windowsCode,
 			Summary: fmt.Sprintf("`%s` %s. This plan does not aim for it.",
-				textOf(q), state),
+				TextOf(q), state),
 			Help: help,
 		})
 	}

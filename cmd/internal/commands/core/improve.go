@@ -157,6 +157,9 @@ func improve(p *cli.Program, files []string, f *improveFlags) error {
 	r.Complete = f.all
 	r.HasFailoverTime = f.failoverTime.Text != ""
 	r.Diagnostics = append(r.Diagnostics, a.Caveats(p.Ctx)...)
+	if f.keep == nil && !r.HasFailoverTime && f.write == "" { // The fixes of check know none of these.
+		r.SetMisses(a.MissesWithoutPlan(p.Ctx, improved))
+	}
 
 	reached := improved.Reached()
 	if f.write != "" && reached {

@@ -15,6 +15,7 @@ type Names struct {
 	isSystem     map[string]bool   // by the same name
 	mayNotSwitch map[string]bool   // by the same name: it is a standby whose failovers can fail
 	groupOf      map[string]string // by the same name: the group or service that has created a replica
+	partnerOf    map[string]string // by the name of a component: the one on the other side of its `else`
 	isSole       map[string]bool   // by the same name; see SoleReplicas
 
 	all      titleOwners
@@ -42,6 +43,7 @@ func NamesIn(systems ...*model.System) *Names {
 		isSystem:     map[string]bool{},
 		groupOf:      map[string]string{},
 		mayNotSwitch: map[string]bool{},
+		partnerOf:    map[string]string{},
 		isSole:       map[string]bool{},
 		all:          titleOwners{},
 		services:     titleOwners{},
@@ -65,6 +67,7 @@ func NamesIn(systems ...*model.System) *Names {
 			if w := sys.Nodes[i].Waiting; w != nil && w.Succeeds.Q > 0 {
 				n.mayNotSwitch[model.Unindexed(sys.Nodes[i].Name)] = true
 			}
+			n.addPartners(sys, &sys.Nodes[i])
 		}
 		for _, t := range sys.Targets {
 			n.AddResult(t.Name, t.Title, nil)
@@ -77,6 +80,18 @@ func NamesIn(systems ...*model.System) *Names {
 		}
 	}
 	return n
+}
+
+// addPartners records the two sides of node, if it is an `else` between two components.
+func (n *Names) addPartners(sys *model.System, node *model.Node) {
+	isComposite := func(child int) bool { return child == model.None || sys.Nodes[child].Kind != model.Leaf }
+	if node.Kind != model.Else || len(node.Children) != 2 || slices.ContainsFunc(node.Children, isComposite) {
+		return
+	}
+	first := sys.Parts[sys.Nodes[node.Children[0]].Part].Name
+	second := sys.Parts[sys.Nodes[node.Children[1]].Part].Name
+	n.partnerOf[first] = second
+	n.partnerOf[second] = first
 }
 
 // SoleReplicas returns the replicas that need no number, because their group has no other of their kind.
@@ -186,6 +201,9 @@ func (n *Names) Fix(fix model.Improvement) model.Improvement {
 	}
 	if fix.Change == model.HalfRepair && fix.Subject.Cause == "takeover" && n.MayNotSwitch(fix.Subject.Name) {
 		fix.Subject.Detail = "when it works" // The cause of downtime with that name includes the failed failovers.
+	}
+	if partner := n.partnerOf[fix.Subject.Name]; partner != "" && fix.Change == model.Fallback {
+		fix.Subject.Detail = "besides " + n.Label(partner)
 	}
 	// The title has an index only if the fix changes one particular component and does not add another.
 	numbered := fix.Parts == 1 && !fix.Change.Adds()

@@ -144,7 +144,7 @@ func planHint(reports ...Check) string {
 	if slices.ContainsFunc(reports, func(c Check) bool { return slices.ContainsFunc(c.Requirements, isUnsolved) }) {
 		return "nines improve looks for a combination of changes that meets the requirement."
 	}
-	return "nines improve shows how far you get without a second provider."
+	return "nines improve shows whether you can do without another provider."
 }
 
 // hasPartialFix reports whether the fix of some requirement is known to help, but not enough.
@@ -236,7 +236,7 @@ func (c *Checks) Text(style layout.Style) string {
 	if len(c.Reports) > 0 && t.invalidModels == 0 && t.Total() == 0 {
 		step := "add a requirement, such as `" + safe.Text(cmp.Or(c.Reports[0].Example, "require NAME.availability >= 99.9%")) + "`."
 		if c.Reports[0].HasNoTargets() {
-			step = report.CombineComponents
+			step = report.AddService
 		}
 		layout.NextStep(step).WriteText(&b, style)
 	}

@@ -117,7 +117,7 @@ func (v TargetView) classifyFixes() classifiedFixes {
 			if reason := summary.HarmReason(v.System, fix); reason != "" {
 				fixes.harmful = append(fixes.harmful, v.actionText(alike)+v.harmText(fix, -share)+". "+reason)
 			}
-		case share >= least && !summary.IsOverkill(v.Explanation, fix) && !summary.RepeatsFallback(v.System, v.Improvements, fix):
+		case share >= least && !summary.IsOverkill(v.Explanation, fix):
 			helpful = append(helpful, alike)
 		}
 	}
@@ -170,7 +170,7 @@ func (v TargetView) fixFootnotes(fixes classifiedFixes) []string {
 	if v.focused == nil && !v.InProbabilities() && slices.ContainsFunc(listed, v.savesWholeCombinations) {
 		lines = append(lines, "A fix can save more than the share of its cause, because the failures of a combination split its downtime.")
 	}
-	if slices.ContainsFunc(listed, func(fix model.Improvement) bool { return fix.Joins != "" && v.Names().MayNotSwitch(fix.Joins) }) {
+	if slices.ContainsFunc(listed, v.coversFailedFailovers) {
 		lines = append(lines, "A further spare helps because a standby tries it when a failover fails.")
 	}
 	// Explain the marks on simulated savings, unless the total downtime is simulated too.
@@ -186,10 +186,20 @@ func (v TargetView) fixFootnotes(fixes classifiedFixes) []string {
 	return lines
 }
 
+// coversFailedFailovers reports whether a fix adds a spare to a standby whose failovers can fail, and saves clearly more
+// than all causes other than failovers have.
+func (v TargetView) coversFailedFailovers(fix model.Improvement) bool {
+	others := lists.Filter(v.Budget, func(c model.Cost) bool { return c.Cause != "takeover" })
+	return fix.Joins != "" && v.Names().MayNotSwitch(fix.Joins) && v.focused == nil && v.Budget != nil &&
+		v.savedShare(fix) > clearly*summary.Subtotal(others).Share+summary.LeastSaving
+}
+
+// clearly is the factor by which a saving must exceed a share for readers to wonder about it.
+const clearly = 1.2
+
 // savesWholeCombinations reports whether a fix saves clearly more than its causes have, and the listed combinations of
 // failures account for the difference.
 func (v TargetView) savesWholeCombinations(fix model.Improvement) bool {
-	const clearly = 1.2
 	own := summary.AimedShare(v.Explanation, fix)
 	if !(own > 0 && v.savedShare(fix) > clearly*own) || v.Cuts.Count == nil {
 		return false
@@ -411,7 +421,7 @@ func (v TargetView) groupImprovements() [][]model.Improvement {
 	var groups [][]model.Improvement
 	for _, i := range v.Improvements {
 		// The change Perfect means that a component never fails. Nobody can make it, but a fault tree has no other.
-		if (i.Change == model.Perfect) != v.FaultTree {
+		if (i.Change == model.Perfect) != v.FaultTree || summary.RepeatsFallback(v.System, v.Improvements, i) {
 			continue
 		}
 		last := len(groups) - 1

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"gonum.org/v1/gonum/mathext"
+
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/quantity"
@@ -106,13 +108,24 @@ func (v TargetView) jointCutSetCount() *big.Int {
 	return new(big.Int).Sub(v.Cuts.Count, big.NewInt(int64(len(v.Singles))))
 }
 
-// amountOf returns the summed probability of a group of cut sets. If the output shows downtime, the sum is weighted by
+// chanceOfAny returns the probability that some cut set of a group has failed, and whether that is exact. It is for any k
+// of n independent replicas, and is otherwise the sum over the sets. A fault tree always has that sum.
+func (v TargetView) chanceOfAny(k cutGroup) (chance float64, isExact bool) {
+	isIndependent := quantity.Same(k.probability, math.Pow(k.ofEvent, float64(k.size)))
+	if v.FaultTree || k.count == 1 || k.array == "" || k.mayHaveMore || !isIndependent || !k.hasAllSubsets() {
+		return k.probability * float64(k.count), k.count == 1
+	}
+	return mathext.RegIncBeta(float64(k.size), float64(len(k.members)-k.size+1), k.ofEvent), true // the binomial tail
+}
+
+// amountOf returns the chanceOfAny of a group of cut sets. If the output shows downtime, it is weighted by
 // the share of requests that fail.
 func (v TargetView) amountOf(k cutGroup) float64 {
+	chance, _ := v.chanceOfAny(k)
 	if v.InProbabilities() {
-		return k.probability * float64(k.count)
+		return chance
 	}
-	return k.probability * float64(k.count) * k.failing
+	return chance * k.failing
 }
 
 // cutGroupAmounts formats the two numbers in the row of a group of cut sets. Normally these are the probability of the
@@ -131,7 +144,8 @@ func (v TargetView) cutGroupAmounts(k cutGroup) (probability, amount string) {
 	}
 	const digits = 2
 	overlaps := v.amountOf(k) > v.Down && !quantity.Same(v.amountOf(k), v.Down) // The sum is only an upper bound.
-	switch together := k.probability * float64(k.count); {
+	together, isExact := v.chanceOfAny(k)
+	switch {
 	case v.InProbabilities():
 		probability = v.markIfRough(quantity.Significant(k.probability, digits))
 	case overlaps:
@@ -143,7 +157,7 @@ func (v TargetView) cutGroupAmounts(k cutGroup) (probability, amount string) {
 		return probability, "≤ " + total
 	}
 	amount = v.downText(v.amountOf(k))
-	if isOfMission := v.InProbabilities() && !v.FaultTree; isOfMission && k.count > 1 && !k.mayHaveMore && !v.isRough() && amount != "" {
+	if isOfMission := v.InProbabilities() && !v.FaultTree; isOfMission && !isExact && !k.mayHaveMore && !v.isRough() && amount != "" {
 		return probability, "≤ " + amount // The sets overlap, and are seldom rare.
 	}
 	return probability, atLeast(amount)
@@ -250,6 +264,7 @@ type cutGroup struct {
 	size        int             // the number of events in each set
 	members     map[string]bool // the events that occur in any of the sets
 	probability float64         // of each set
+	ofEvent     float64         // the probability of the first event
 	failing     float64         // share of the requests that each set makes fail
 	count       int             // the number of sets
 	mayHaveMore bool            // the list was truncated, so there may be more sets
@@ -315,6 +330,7 @@ func newCutGroup(r *report.Report, c model.Cut) cutGroup {
 		size:        len(c.Events),
 		members:     map[string]bool{},
 		probability: c.Probability,
+		ofEvent:     c.Events[0].Probability,
 		failing:     c.Failing,
 	}
 	if len(unindexed) == 1 {

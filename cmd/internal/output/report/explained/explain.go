@@ -235,7 +235,7 @@ func (r *Explained) isRelevant(d model.Diagnostic, hidden []model.Target) bool {
 func (r *Explained) nextStep() string {
 	switch {
 	case r.HasNoTargets():
-		return report.CombineComponents
+		return report.AddService
 	case r.Story.Missed() == nil || r.Story.UnmetSLO() != "":
 	case r.Story.Planned() == "":
 		return "nines check looks for fixes that meet the requirements."
@@ -250,9 +250,11 @@ func (r *Explained) nextStep() string {
 			return suggestion
 		}
 	}
-	// Importance measures are worth suggesting if some service has them and is neither always up nor always down.
+	// Importance measures are worth suggesting if some service has several things to rank, and is neither always up nor
+	// always down.
+	declaration := func(i model.Importance) string { return model.Unindexed(i.Name) }
 	ranked := slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool {
-		return x.Down > 0 && x.Down < 1 && x.Importance != nil
+		return x.Down > 0 && x.Down < 1 && len(lists.UniqueBy(x.Importance, declaration)) > 1
 	})
 	if ranked && len(r.Columns) == 0 {
 		return "--importance criticality ranks every component."

@@ -1,0 +1,332 @@
+package plans
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/judge"
+	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/explained"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file writes the headline of a plan, and the sentences below it.
+
+// SummaryBlock returns the headline of a plan, and the sentences below it. They compare the downtime before and after
+// the changes with the error budget. Where it applies, they also give the prices, the requirements that would break,
+// the limits of the search, and the remaining causes.
+func (r *Improved) SummaryBlock(p *model.Plan) layout.Block {
+	sentences := []string{downtimeAgainstBudget(p)}
+	if p.WindowMiss != nil {
+		sentences = append(sentences, windowMissText(p))
+	}
+	sentences = append(sentences, r.searchRemarks(p)...)
+	sentences = append(sentences, lists.WithoutEmpty(withoutVendorText(p))...)
+	if p.SkippedVendors != nil {
+		sentences = append(sentences, "A second provider for "+safe.Text(model.JoinNames(p.SkippedVendors))+
+			" may shorten the plan, but is a last resort unless you run `nines improve --fewest`.")
+	}
+	sentences = append(sentences, r.requirementRemarks(p)...)
+	if p.Partial {
+		sentences = append(sentences, "The search was stopped early, so these are only the changes found so far.")
+	}
+	if len(p.Open) > 0 { // changes whose effect is unknown
+		sentences = append(sentences, explained.LeftOutText(&r.Report, p.Open))
+	}
+	if causes := r.remainingCauses(p); causes != "" {
+		sentences = append(sentences, causes)
+	}
+	sentences = append(sentences, lists.WithoutEmpty(r.furtherCut(p))...)
+	if p.Goal != nil && !p.Reached && r.HasFailoverTime {
+		sentences = append(sentences, "With --takeover, a second replica of a single component is a standby, "+
+			"and each of its failovers is an outage.")
+	}
+	if hint := r.spareHint(p); hint != "" {
+		sentences = append(sentences, "No spare was tried: "+safe.Text(hint)+".")
+	}
+	caption := []string{report.NameWithTitle(p.Target) + ":", r.outcome(p)}
+	if missesOnlyOthers(p) {
+		caption[1] += ","
+		caption = append(caption, "but the model misses "+report.QuotedRequirements(p.StillMissed))
+	}
+	return layout.Block{Caption: caption, Footnotes: sentences}
+}
+
+// missesOnlyOthers reports whether the goal of p is met already, while other requirements are missed.
+func missesOnlyOthers(p *model.Plan) bool {
+	return p.Reached && p.Steps == nil && p.StillMissed != nil
+}
+
+// spareHint returns the summary.SpareHint for the largest cause that keeps a plan from its goal, or "".
+func (r *Improved) spareHint(p *model.Plan) string {
+	if p.Reached || p.Left == nil {
+		return ""
+	}
+	return summary.SpareHint(r.System, p.Left[0])
+}
+
+// requirementRemarks returns sentences on the other requirements: those that have restricted a plan, and those that it
+// meets or leaves missed. The outcome names those that keep it from its goal.
+func (r *Improved) requirementRemarks(p *model.Plan) (sentences []string) {
+	if p.Obstacles != nil && p.Breaks == nil {
+		quoted := report.QuotedRequirements(p.Obstacles)
+		sentences = append(sentences, "Another plan was ruled out, because it would break "+quoted+".")
+	}
+	if p.AlsoMet != nil {
+		sentences = append(sentences, "With "+theChanges(p)+", the model also meets "+report.QuotedRequirements(p.AlsoMet)+".")
+	}
+	missed := lists.Filter(p.StillMissed, func(text string) bool { return !slices.Contains(p.Breaks, text) })
+	switch {
+	case missed == nil:
+		return sentences
+	case !judge.SeemsReached(p) && p.Breaks == nil && p.Steps != nil: // Such steps may break what is met today.
+		return append(sentences, "With "+theChanges(p)+", the model would also miss "+report.QuotedRequirements(missed)+".")
+	}
+	if p.Steps == nil && r.Further == nil { // The next step says where to find fixes.
+		if missesOnlyOthers(p) {
+			return sentences
+		}
+		return append(sentences, "The model misses "+report.QuotedRequirements(missed)+".")
+	}
+	help := "Run `nines check` for fixes."
+	isAdvised := func(further model.Plan) bool {
+		return further.Goal != nil && slices.Contains(missed, summary.RequirementText(further.Goal.Requirement.Text, further.Target.Name))
+	}
+	if slices.ContainsFunc(r.Further, isAdvised) {
+		help = "See the advice below."
+	}
+	if missesOnlyOthers(p) {
+		return append(sentences, help)
+	}
+	return append(sentences, "The model would still miss "+report.QuotedRequirements(missed)+". "+help)
+}
+
+// downtimeAgainstBudget returns a sentence that compares the yearly downtime before and after the steps of a plan with
+// the error budget.
+func downtimeAgainstBudget(p *model.Plan) string {
+	before := yearlyDowntime(p, p.Before.Value)
+	after := yearlyDowntime(p, p.After.Value)
+	budget := errorBudgetText(p)
+	switch {
+	case p.Goal != nil:
+		return summary.GoalChange(p)
+	case p.Windows != nil && len(p.Steps) == 0:
+		return fmt.Sprintf("The share of good windows is %s.", quantity.InProse(p.Windows.Before))
+	case p.Windows != nil:
+		const format = "With %s below, the share of good windows rises from %s to %s, " +
+			"and downtime falls from %s to %s per year."
+		good := quantity.InProse(quantity.GoodWindows(p.Windows.After))
+		return fmt.Sprintf(format, theChanges(p), quantity.InProse(p.Windows.Before), good, before, after)
+	case len(p.Steps) == 0:
+		return fmt.Sprintf("Downtime is %s per year; the budget is %s.", before, budget)
+	case p.Reached:
+		return fmt.Sprintf("Downtime falls from %s to %s per year; the budget is %s.", before, after, budget)
+	}
+	const format = "With %s below, downtime would fall from %s to %s per year; the budget is %s."
+	return fmt.Sprintf(format, theChanges(p), before, after, budget)
+}
+
+// theChanges refers to the steps of a plan.
+func theChanges(p *model.Plan) string {
+	if len(p.Steps) == 1 {
+		return "the change"
+	}
+	return "the changes"
+}
+
+// windowMissText returns a sentence on how often the goal of a plan would be missed. The plan must have a WindowMiss.
+func windowMissText(p *model.Plan) string {
+	lead := "The target is "
+	if p.StillMissed != nil { // The headline names another requirement too.
+		lead = "The availability target is "
+	}
+	if len(p.Steps) > 0 {
+		lead = "With " + theChanges(p) + ", the target is "
+	}
+	return lead + summary.MissedWindows(*p.WindowMiss, quantity.Brief) + " (simulated)."
+}
+
+// withoutVendorText says how far the other changes get, if a plan resorts to a second vendor. Otherwise it returns "".
+func withoutVendorText(p *model.Plan) string {
+	if p.WithoutVendor == nil || !summary.PlanNeedsProvider(p) {
+		return ""
+	}
+	const nothingHelps = "Without another provider, the changes tried make little or no difference."
+	if p.Goal != nil {
+		f := summary.FocusOfPlan(p)
+		if rateLeft := p.WithoutVendor.Value / f.Loss(p.Goal.Before).Value; !(1-rateLeft >= summary.LeastSaving) {
+			return nothingHelps
+		}
+		share := 1 - f.AmountAt(p.WithoutVendor.Value)/f.AmountOf(p.Goal.Before)
+		if share < summary.LeastSaving { // A failure is nearly certain either way.
+			return "Without another provider, the changes tried are far from enough."
+		}
+		return "Without another provider, the changes tried reduce " + f.AmountName() + " by about " +
+			summary.WholePercent(share) + " at best."
+	}
+	best := planAvailability(p, p.WithoutVendor.Value)
+	if p.Windows == nil && best == planAvailability(p, p.Before.Value) {
+		return nothingHelps
+	}
+	if p.Windows != nil {
+		if quantity.InProse(*p.WithoutVendor) == quantity.InProse(p.Windows.Before) {
+			return nothingHelps
+		}
+		best = quantity.InProse(*p.WithoutVendor) + " good windows"
+	}
+	return "Without another provider, the changes tried reach " + best + " at best."
+}
+
+// searchRemarks returns the sentences, if any, that qualify the result of the search. For a plan that reaches its goal,
+// they give its prices or say that a better plan may exist. For any other plan, they say what stood in the way.
+func (r *Improved) searchRemarks(p *model.Plan) []string {
+	if p.Reached {
+		switch {
+		case len(p.Steps) > 0 && p.Priced:
+			return r.prices(p)
+		case len(p.Steps) > 0 && judge.MayBeMetAlready(p) && p.Goal != nil:
+			return []string{"Without changes, the result is too close to the limit to tell whether it meets the requirement."}
+		case len(p.Steps) > 0 && judge.MayBeMetAlready(p):
+			return []string{"Without changes, the downtime is too close to the budget to tell whether it meets the target."}
+		case len(p.Steps) > 2 && !p.Proven: // Every search tries the best change alone.
+			return []string{"The search was not exhaustive, so fewer changes may be enough."}
+		}
+		return nil
+	}
+	switch {
+	case p.Undecided != "":
+		return []string{safe.Text("This is undecided: " + p.Undecided + ". " + p.Help)}
+	case p.Breaks != nil && p.Priced && p.Cost != 0:
+		return []string{"The running cost would go " + r.costChange(p) + "."}
+	case p.Breaks == nil && !p.Proven && p.Windows == nil:
+		return []string{"Some changes were not calculated, or only roughly, so a plan may still exist."}
+	}
+	return nil
+}
+
+// outcome returns a phrase that says whether the goal of a plan can be reached, as in "reaching 99.9 % takes 2
+// changes". It includes any change in monthly cost. It calls a goal out of reach only if the search was exhaustive.
+func (r *Improved) outcome(p *model.Plan) string {
+	goal := r.goalText(p)
+	switch {
+	case p.Reached && len(p.Steps) == 0:
+		return "already meets " + goal
+	case p.Reached:
+		return "reaching " + goal + " takes " + r.effortText(p)
+	case p.Undecided != "" && len(p.Steps) == 0:
+		return "may or may not meet " + goal
+	case p.Undecided != "":
+		return "reaching " + goal + " takes at least " + r.effortText(p)
+	case p.Breaks != nil:
+		return "the plan found for " + goal + " would break " + safe.Text(model.JoinNames(p.Breaks))
+	case !p.Proven:
+		return "no plan was found that reaches " + goal
+	case len(p.Steps) == 0:
+		return "none of the changes tried brings it closer to " + goal
+	}
+	return goal + " is out of reach with the changes tried"
+}
+
+// effortText says what the steps of a plan take, as in "2 changes and 300 USD more per month" or "at least 3 changes".
+func (r *Improved) effortText(p *model.Plan) string {
+	changes := quantity.Plural(len(p.Steps), "1 change", "%d changes")
+	switch {
+	case p.Priced && p.Cost > 0:
+		return changes + " and " + r.Money(p.Cost) + " more per month"
+	case p.Priced && p.Cost < 0:
+		return changes + " and saves " + r.Money(-p.Cost) + " per month"
+	}
+	return changes
+}
+
+// prices returns the sentences about the cost of a plan that reaches its goal. The first gives the monthly running
+// cost before and after. Others follow if only some of the changes have a price, and if a cheaper plan may exist.
+func (r *Improved) prices(p *model.Plan) (sentences []string) {
+	if p.Cost == 0 {
+		sentences = append(sentences, "The known running cost stays at "+r.Money(monthlyCost(p))+" per month.")
+	} else {
+		sentences = append(sentences, "The running cost goes "+r.costChange(p)+".")
+	}
+	unpriced := 0
+	for _, s := range p.Steps {
+		if !summary.HasPrice(s) {
+			unpriced++
+		}
+	}
+	if unpriced > 0 && unpriced < len(p.Steps) {
+		text := quantity.Plural(unpriced, "1 of the changes has no price.", "%d of the changes have no price.")
+		using := " Using only changes that have a price"
+		if p.VendorsLast {
+			using += " and need no second provider"
+		}
+		if p.Bought > p.Allowed || p.Windows != nil {
+			text += using + " reaches " + planAvailability(p, p.Bought) + " at best."
+		}
+		sentences = append(sentences, text)
+	}
+	if !p.Proven {
+		sentences = append(sentences, "The search was not exhaustive, so a cheaper plan may exist.")
+	}
+	return sentences
+}
+
+// monthlyCost returns the running cost without the changes of a plan.
+func monthlyCost(p *model.Plan) float64 { return p.Target.Money.Running * model.Month }
+
+// costChange returns a phrase such as "from 950 to 1,850 EUR per month".
+func (r *Improved) costChange(p *model.Plan) string {
+	return "from " + quantity.Money(monthlyCost(p)) + " to " + r.Money(monthlyCost(p)+p.Cost) + " per month"
+}
+
+// Money writes an amount in the currency of the model.
+func (r *Improved) Money(x float64) string {
+	return strings.TrimSpace(quantity.Money(x) + " " + r.Currency())
+}
+
+// remainingCauses returns a sentence with the three largest causes of the downtime that a plan leaves, and their
+// downtime per year. It is "" if they are unknown.
+func (r *Improved) remainingCauses(p *model.Plan) string {
+	const maxListed = 3
+	rows, _ := summary.Causes(p.Left, false /* listAll */) // p.Left holds the causes of the remaining downtime
+	var causes []string
+	for _, c := range rows[:min(len(rows), maxListed)] {
+		amount := yearlyDowntime(p, c.Share*p.After.Value)
+		if p.Goal != nil {
+			amount = summary.WholePercent(c.Share)
+		}
+		causes = append(causes, amount+" from "+safe.Text(r.Names().CausePhrase(c)))
+	}
+	if causes == nil {
+		return ""
+	}
+	if p.Goal != nil {
+		text := "Largest remaining causes, roughly: " + strings.Join(causes, ", ") + "."
+		if reason := summary.FailoverReason(r.System, rows[0].Entries[0]); reason != "" {
+			text += " " + summary.UpperFirst(safe.Text(reason)) + "."
+		}
+		return text
+	}
+	return "Largest remaining causes: " + strings.Join(causes, ", ") + "."
+}
+
+// furtherCut says by how much the largest remaining cause must fall for a plan to reach its availability. It is "" if
+// that cause alone cannot close the gap.
+func (r *Improved) furtherCut(p *model.Plan) string {
+	const largestCut = 0.95
+	rows, _ := summary.Causes(p.Left, false /* listAll */)
+	if p.Reached || p.Goal != nil || p.Windows != nil || len(rows) == 0 {
+		return ""
+	}
+	cut := (p.After.Value - p.Allowed) / (rows[0].Share * p.After.Value)
+	if !(cut >= summary.LeastSaving && cut <= largestCut) {
+		return ""
+	}
+	return "To reach the target, the downtime from " + safe.Text(r.Names().CausePhrase(rows[0])) +
+		" must fall by about " + summary.WholePercent(cut) + " more."
+}
