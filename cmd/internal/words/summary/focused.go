@@ -134,13 +134,14 @@ func (x *Focused) Tabulate(rows []Cause) CauseTable {
 		t.Amounts = append(t.Amounts, amount)
 		t.Shares = append(t.Shares, x.ShareText(share))
 	}
-	if !x.IsSimulated() || t.Shares[0] != "100 %" { // A sole cause has no interval to explain.
+	if !x.IsSimulated() || !slices.Contains(t.Shares, "100 %") { // A sole cause has no interval to explain.
 		t.Shown = append(t.Shown, x.shownShare())
 	}
 	return t
 }
 
-// Amount returns the number that the causes of x divide: a chance of failure, or else outages per year.
+// Amount returns the number that the causes of x divide: a chance of failure, or else a yearly rate. For a mean
+// time, that rate is only its reciprocal, and must not be shown as a count of outages.
 func (x *Focused) Amount() float64 { return x.Focus.AmountAt(x.Down) }
 
 // amountOf returns the part of the loss that has the given share. It is not known unless the shares are precise.
