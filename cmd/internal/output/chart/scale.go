@@ -37,6 +37,8 @@ type Axis struct {
 	PerYear bool // an axis of availability is also labeled with the downtime per year
 	Hours   bool // an axis of time has hours in place of days, as a downtime has
 	Whole   bool // only whole numbers get ticks; on an axis of nines, the whole nines are named
+
+	Period float64 // seconds that the user has stated, such as a mission; an axis of about that length takes their unit
 }
 
 // coordinate converts a value to a number that is linear along the axis, such as its logarithm. It returns NaN if the

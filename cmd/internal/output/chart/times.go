@@ -43,9 +43,14 @@ func (a *Axis) timeUnits(seconds float64) []timeUnit {
 }
 
 // timeUnit returns the longest unit that fits at least four times into the axis if it ends at the given time, or the
-// shortest unit if none does.
+// shortest unit if none does. It prefers the unit of a.Period.
 func (a *Axis) timeUnit(seconds float64) timeUnit {
-	for _, u := range a.timeUnits(seconds) {
+	units := a.timeUnits(seconds)
+	if a.Period/2 <= seconds && seconds < 2*a.Period {
+		isStated := func(u timeUnit) bool { return strings.HasSuffix(quantity.Period(a.Period), " "+u.name) }
+		units = units[max(0, slices.IndexFunc(units, isStated)):]
+	}
+	for _, u := range units {
 		if seconds >= 4*u.seconds {
 			return u
 		}

@@ -147,6 +147,27 @@ func recoveryVerdict(story summary.Story, service string) string {
 	return ""
 }
 
+// outageVerdict returns a sentence on the first limit on the outages of a service, for a chart of another measure than
+// that limit has. It is "" if the service has an SLO or a miss, because the chart then leads with those.
+func outageVerdict(d Design, service string, drawn model.Measure) string {
+	story := d.Story.About(service)
+	if averageSLO(d.System, service).exists() || story.Status() == model.Fail {
+		return ""
+	}
+	for _, v := range story.Verdicts {
+		focus := summary.FocusOn(v.Requirement)
+		if focus.IsSet() && focus.Measure != drawn && v.Value != nil {
+			value := summary.AfterText(*v.Value)
+			if quantity.FormOf(*v.Value) == quantity.Quiet { // The last line gives only the accuracy of what is drawn.
+				value = quantity.Approx(value)
+			}
+			return fmt.Sprintf("%s is %s (%s: %s).",
+				inQuotes(story.TextOf(v.Requirement)), verdict.StatusWord(v.Status), focus.Called(), value)
+		}
+	}
+	return ""
+}
+
 // addLifetimeLimits marks the mean time to failure that a service must have, and the times at which it must have some
 // reliability, unless that would squeeze the curve.
 func addLifetimeLimits(g *chart.Distribution, sys *model.System, service string) {

@@ -26,9 +26,9 @@ type planScale struct {
 	limit  float64   // 0 if there is no line to draw
 
 	texts []string // the result without changes, and after each step
-	// The first column has these texts for a step, and for a total.
-	step  func(before, after float64) string
-	total func(amount float64) string
+
+	// saving writes what a step saves, for a column before the texts. It is nil if there is no such column.
+	saving func(amount float64) string
 }
 
 // Plan returns a waterfall chart of the downtime that each step of p saves, or of its effect on the measure of p.Goal.
@@ -47,7 +47,11 @@ func Plan(d Design, p *model.Plan, words PlanWords) *chart.Table {
 	}
 	total := func(name string, amount float64, text string) chart.Row {
 		bars := []chart.Bar{{To: amount, Tone: chart.Neutral}}
-		return chart.Row{Name: name, Bars: bars, Limit: scale.limit, Texts: []string{scale.total(amount), text}, Bold: true}
+		texts := []string{text}
+		if scale.saving != nil {
+			texts = []string{"", text}
+		}
+		return chart.Row{Name: name, Bars: bars, Limit: scale.limit, Texts: texts, Bold: true}
 	}
 	g.Rows = []chart.Row{total("current", scale.before, scale.texts[0])}
 	if len(p.Steps) == 0 {
@@ -83,11 +87,15 @@ func Plan(d Design, p *model.Plan, words PlanWords) *chart.Table {
 				price = words.Prices[i]
 			}
 			after := scale.steps[i]
+			texts := []string{scale.texts[1+i], price}
+			if scale.saving != nil {
+				texts = slices.Insert(texts, 0, scale.saving(before-after))
+			}
 			short.Rows = append(short.Rows, chart.Row{
 				Name:  name,
 				Bars:  []chart.Bar{{From: min(before, after), To: max(before, after), Tone: tone}},
 				Limit: scale.limit,
-				Texts: []string{scale.step(before, after), scale.texts[1+i], price},
+				Texts: texts,
 			})
 			before = after
 		}
@@ -125,9 +133,7 @@ func describeDowntime(g *chart.Table, d Design, p *model.Plan) planScale {
 	g.Source = sourceNote(accuracyOf([]summary.Shown{{Value: p.Before}, {Value: p.After}}), d)
 	g.Finding = "The downtime goes from " + write(p.Before.Value) + " to " + write(p.After.Value) + " per year."
 
-	scale := planScale{before: p.Before.Value, texts: []string{write(p.Before.Value)}}
-	scale.total = func(float64) string { return "" }
-	scale.step = func(before, after float64) string { return write(before - after) }
+	scale := planScale{before: p.Before.Value, texts: []string{write(p.Before.Value)}, saving: write}
 	for i, s := range p.Steps {
 		after := s.Unavailability
 		if i == len(p.Steps)-1 {
@@ -148,49 +154,55 @@ func describeDowntime(g *chart.Table, d Design, p *model.Plan) planScale {
 	return scale
 }
 
-// describeGoal is describeDowntime for a plan with a Goal. The bars show the chance of failure or the rate of outages,
-// so they shrink as those of a downtime do.
+// describeGoal is describeDowntime for a plan with a Goal. The bars show the required measure. A reliability is too
+// close to 1 for that, so its bars show the chance of failure.
 func describeGoal(g *chart.Table, d Design, p *model.Plan) planScale {
 	q := p.Goal.Requirement
 	focus := summary.FocusOfPlan(p)
 	g.Head = strings.NewReplacer(" `", " “", "` ", "” ", "`", "”").Replace(g.Head)
-	g.Below = "The bars show " + focus.AmountName() + ", so a shorter bar is better."
-	g.Caption = g.WithNote(onTopNote(p))
+	g.Columns = []string{focus.Called()}
 	g.Source = sourceNote(accuracyOf([]summary.Shown{{Value: p.Goal.Before}, {Value: p.Goal.After}}), d)
 	g.Finding = summary.GoalChange(p)
 
-	heading, unit := "outages per year", " per year"
-	number, short := quantity.Number, quantity.Short
-	if q.Measure == model.Reliability {
-		heading, unit = "chance of failure", ""
-		number = probabilityText
-		short = func(chance float64) string { return quantity.ShortShare(model.ProbOf(chance)) }
-	}
-	write := func(amount float64) string {
-		switch {
-		case q.Measure == model.Outages: // The next column has it.
-			return ""
-		case isRough(p.Goal.Before) || isRough(p.Goal.After):
-			return quantity.Approx(number(amount))
+	amount := func(v model.Value) float64 { return v.Value }
+	write := summary.AfterText
+	switch {
+	case q.Measure == model.Reliability:
+		amount = focus.AmountOf
+		write = failureChanceText
+		g.Columns[0] = "chance of failure"
+		g.Below = "The bars show " + focus.AmountName() + "."
+		g.Limit = "at most " + quantity.ShortShare(q.Bound.Not()) + " allowed"
+	case q.AtLeast: // a mean time, which one spare can multiply by thousands
+		const timesLimit = 10
+		longest := timesLimit * q.Bound.P
+		amount = func(v model.Value) float64 { return min(v.Value, longest) }
+		g.Below = "The bars show the " + focus.Called() + "."
+		if p.Goal.After.Value > longest {
+			g.Caption = g.WithNote("They are cut off at " + quantity.Period(longest) + ".")
 		}
-		return number(amount)
+		g.Limit = "at least " + quantity.Period(q.Bound.P) + " required"
+	default:
+		g.Below = "The bars show the " + focus.Called() + "."
+		g.Limit = "at most " + quantity.Short(q.Bound.P) + " allowed"
 	}
-	if q.Measure == model.Outages {
-		heading = ""
-	}
-	g.Columns = []string{heading, focus.Called()}
+	g.Caption = g.WithNote(onTopNote(p))
 
 	scale := planScale{
-		before: focus.AmountOf(p.Goal.Before),
-		limit:  focus.AmountOf(model.Share(q.Measure, q.Bound)),
-		texts:  []string{summary.AfterText(p.Goal.Before)},
-		step:   func(_, after float64) string { return write(after) },
-		total:  write,
+		before: amount(p.Goal.Before),
+		limit:  amount(model.Share(q.Measure, q.Bound)),
+		texts:  []string{write(p.Goal.Before)},
 	}
-	g.Limit = "at most " + short(scale.limit) + unit + " allowed"
 	for _, s := range p.Steps {
-		scale.steps = append(scale.steps, focus.AmountOf(*s.Value))
-		scale.texts = append(scale.texts, summary.AfterText(*s.Value))
+		scale.steps = append(scale.steps, amount(*s.Value))
+		scale.texts = append(scale.texts, write(*s.Value))
 	}
 	return scale
+}
+
+// failureChanceText writes the complement of a reliability.
+func failureChanceText(reliability model.Value) string {
+	chance := reliability.Not()
+	chance.Measure = model.Degraded // any share that is usually close to 0
+	return quantity.InProse(chance)
 }

@@ -35,6 +35,10 @@ const survivalSubtitle = "Probability of no outage from the start until each poi
 // form "design: service". With fixedEnd, the user has chosen the time at which the chart ends.
 func OverTime(list []Design, m model.Measure, courses []Course, fixedEnd bool) *chart.Curves {
 	g := &chart.Curves{X: chart.Axis{Label: "time since start", Of: chart.Time}, Y: chart.Axis{Of: chart.Complement}}
+	g.X.Period = list[0].System.Mission
+	if fixedEnd {
+		g.X.Period = courses[0].End()
+	}
 	names := namesIn(list...)
 	service := names.Label(courses[0].Target.Name) // for the title; "" if the chart has several services
 	var values []model.Value
@@ -69,6 +73,9 @@ func OverTime(list []Design, m model.Measure, courses []Course, fixedEnd bool) *
 		g.Head = chartTitle(service, "reliability over time")
 		g.Below = survivalSubtitle
 		g.Finding = notCountingUntimed(g.Finding, list, courses)
+		if len(courses) == 1 {
+			g.Finding = strings.TrimSpace(g.Finding + " " + outageVerdict(list[0], courses[0].Target.Name, m))
+		}
 		for _, c := range courses {
 			addReliabilityLimits(g, list[c.Design].System, c)
 		}
@@ -113,6 +120,7 @@ func Lifetime(d Design, c Course, mttf model.Value) *chart.Distribution {
 	const stepsPerBin = 3
 	service := namesIn(d).Label(c.Target.Name)
 	g := newLifetimeChart(service)
+	g.X.Period = d.System.Mission
 	for i, value := range c.Values {
 		g.Above = append(g.Above, pointAt(value))
 		if i > 0 && i%stepsPerBin == 0 {
