@@ -11,6 +11,10 @@ import (
 // among those that they affect.
 func (s *Sweep) Chart() *chart.Curves {
 	s = s.asShown()
+	misses := s.misses()
+	if measured := s.servicesWith(s.Measures[0]); s.Columns != nil && len(measured) > 0 {
+		s = s.withOnly(measured)
+	}
 	services, unaffected := s.shownServices(s.Measures[0])
 	if len(s.Varied) > 1 {
 		services = services[:1]
@@ -31,6 +35,6 @@ func (s *Sweep) Chart() *chart.Curves {
 		drawn.Services = append(drawn.Services, service)
 	}
 	g := drawn.Chart()
-	g.SetAlert(s.misses())
+	g.SetAlert(misses)
 	return g
 }

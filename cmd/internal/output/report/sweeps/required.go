@@ -59,14 +59,15 @@ func (s *Sweep) ShowOutages(stories []summary.Story, lifetimes []model.Result) {
 }
 
 // inColumns returns the values of a service for the columns that its results lack. That is the value behind a verdict,
-// or else one of others.
+// or else one of others. A value that counts only long outages belongs to the row of that view, if there is one.
 func (s *Sweep) inColumns(story summary.Story, service string, others []model.Value) (values []model.Value) {
 	verdicts := story.About(service).Verdicts
 	for _, c := range s.Columns {
 		isLimit := func(v model.Verdict) bool {
 			t := story.System.Targets[v.Requirement.Target]
-			isWhole := t.Name == service || t.Over > 0
-			return summary.FocusOn(v.Requirement).Measure == c.Measure && v.Value != nil && t.Over == c.Over && isWhole
+			hasRow := slices.ContainsFunc(s.Points[0].Results, func(r report.Result) bool { return r.Name == t.Name })
+			isOwn := t.Name == service || t.Over > 0 && !hasRow
+			return summary.FocusOn(v.Requirement).Measure == c.Measure && v.Value != nil && t.Over == c.Over && isOwn
 		}
 		isOther := func(v model.Value) bool { return v.Measure == c.Measure && c.Over == 0 }
 		if i := slices.IndexFunc(verdicts, isLimit); i >= 0 {

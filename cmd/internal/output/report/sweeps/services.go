@@ -33,6 +33,16 @@ func (s *Sweep) shownServices(measures ...model.Measure) (shown, unaffected []st
 	})
 }
 
+// servicesWith returns the services that have a value of m at some point.
+func (s *Sweep) servicesWith(m model.Measure) (names []string) {
+	for _, r := range s.pooled().Results {
+		if _, known := r.Measures[m]; known {
+			names = append(names, r.Name)
+		}
+	}
+	return lists.Unique(names)
+}
+
 // sameValues reports whether two results agree in some measures, apart from rounding errors. The points of a sweep share
 // one simulation of a service that is the same in all of them, so its values agree too.
 func sameValues(a, b report.Measures, measures []model.Measure) bool {

@@ -279,6 +279,10 @@ func (s *Sweep) Document(width int) *layout.Document {
 		// The usual legend gives the number of runs, but that differs from point to point.
 		legend = report.IntervalLegend(shown[i].Confidence)
 	}
+	if a := summary.AccuracyOf(shown); a.Calculated && len(a.Simulated) > 0 && len(a.Intervals) == 0 {
+		// The usual phrase gives the seed, which a sweep does not record.
+		header[len(header)-1] = "partly simulated (" + report.ConfidenceText(a.Simulated[0].Confidence) + " confidence)"
+	}
 	// A missing value gets a note only if the user requested its measure.
 	isRequested := func(_ string, m model.Measure) bool { return s.Requests(m) }
 	notes := all.NotesAbout(shown, isRequested)
