@@ -68,7 +68,7 @@ func newSide(v *analyze.Version) *checks.Check {
 	s := &checks.Check{}
 	s.Report = newReport("diff", v.Model)
 	s.Diagnostics = v.Diagnostics
-	setDecision(s, v.Decision)
+	setDecision(s, shownDecision(v))
 	s.SetResults(v.Found.Results)
 	s.Subjects = v.Tell(v.Decision.Verdicts).Subjects
 	if !s.FaultTree {
@@ -76,6 +76,27 @@ func newSide(v *analyze.Version) *checks.Check {
 		s.SetSimulatedMTTF(v.Found.SimulatedMTTF, v.Seed)
 	}
 	return s
+}
+
+// shownDecision returns the decision on v with the simulated MTTFs that its tables show. The simulation for a verdict
+// stops once that is clear, so its value stays only if it is more precise, or if the other would not decide it.
+func shownDecision(v *analyze.Version) *analyze.Decision {
+	shown := *v.Decision
+	shown.Verdicts = slices.Clone(shown.Verdicts)
+	for i, verdict := range shown.Verdicts {
+		q := verdict.Requirement
+		own := verdict.Value
+		if q.Measure != model.MTTF || own == nil || own.Method != model.Simulated {
+			continue
+		}
+		target := v.System.Targets[q.Target]
+		mttf, known := v.Found.SimulatedMTTF[target.Name]
+		isNarrower := known && mttf.High-mttf.Low < own.High-own.Low
+		if isNarrower && q.Judge(&model.Result{Target: target, Values: []model.Value{mttf}}).Status == verdict.Status {
+			shown.Verdicts[i].Value = &mttf
+		}
+	}
+	return &shown
 }
 
 // changedStatements lists the statements that were added or changed, in their new order, followed by those that were

@@ -214,6 +214,13 @@ func (d *Diff) effectOn(c *resultChange) *sharedEffect {
 			e.rows = append(e.rows, row)
 		}
 	}
+	for _, view := range d.limitedViews(c) {
+		before := report.Measures{view.Measure: report.NewMeasureValue(view.was)}
+		after := report.Measures{view.Measure: report.NewMeasureValue(view.is)}
+		row := d.newMeasureRow(view.Measure, before, after)
+		row.label += " (" + d.serviceLabel(view.name) + ")"
+		e.rows = append(e.rows, row)
+	}
 	if d.Complete {
 		e.rows = append(e.rows, d.otherRows(c)...)
 	}

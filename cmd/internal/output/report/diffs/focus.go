@@ -38,6 +38,23 @@ func (d *Diff) focusChangeOf(service *resultChange) *focusChange {
 	return first
 }
 
+// limitedViews returns the limited measures of outages in the views of a service, such as its count of long outages.
+// With --all it returns none, because each view then has its own table.
+func (d *Diff) limitedViews(service *resultChange) (changes []focusChange) {
+	for _, c := range d.Requirements {
+		if d.Complete || c.Before == nil || c.now() == nil || c.Name == service.Name || !d.countsFor(c, service) {
+			continue
+		}
+		old, was := c.Before.Focus()
+		focus, is := c.now().Focus()
+		isListed := func(f focusChange) bool { return f.name == c.Name && f.Focus == focus }
+		if focus.IsSet() && focus == old && c.Before.Name == c.Name && !slices.ContainsFunc(changes, isListed) {
+			changes = append(changes, focusChange{Focus: focus, was: was.Value, is: is.Value, name: c.Name})
+		}
+	}
+	return changes
+}
+
 // countsFor reports whether a requirement is about a service or one of its views.
 func (d *Diff) countsFor(c requirementChange, service *resultChange) bool {
 	isView := func(r resultChange) bool { return r.Name == c.Name && r.ViewOf == service.Name }

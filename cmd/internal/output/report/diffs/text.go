@@ -77,6 +77,10 @@ func (d *Diff) shownValues(e sortedEffects) []summary.Shown {
 	}
 	for _, block := range e.blocks {
 		add(block.services[0], d.mainMeasures())
+		for _, view := range d.limitedViews(block.services[0]) {
+			shown = append(shown, summary.Shown{Service: view.name, Value: view.was})
+			shown = append(shown, summary.Shown{Service: view.name, Value: view.is})
+		}
 	}
 	for _, c := range e.rest {
 		add(c, []model.Measure{d.headlineMeasure()})
