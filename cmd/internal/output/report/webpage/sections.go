@@ -1,6 +1,7 @@
 package webpage
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -132,9 +133,36 @@ func (v *pageData) architecture() []block {
 
 // allServices returns the chart of all services, and the tables of all their measures.
 func (v *pageData) allServices() []block {
-	tables := tableBlocks(v.Answer.ResultTables(pageWidth)...)
+	tables := tableBlocks(v.resultTables()...)
 	tables = append(tables, accuracyBlocks(v.Answer.TabulatedValues())...)
 	return append(v.figures(v.Overview), foldedIfLong("All measures", tables)...)
+}
+
+// resultTables returns the tables of all measures. A service that ends up down for good has no steady state to show,
+// apart from its costs.
+func (v *pageData) resultTables() []layout.Block {
+	all := v.Answer.ResultTables(pageWidth)
+	if !v.Answer.Unrepaired || v.Answer.FaultTree {
+		return all
+	}
+	lasting := *v.Answer
+	lasting.Results = nil
+	for _, r := range v.Answer.Results {
+		if down := r.Measures[model.Unavailability]; down.Value == 1 {
+			r.Measures = maps.Clone(r.Measures)
+			r.SimulatedMTTF = nil
+			r.MissionDurability = nil
+			maps.DeleteFunc(r.Measures, func(m model.Measure, _ report.MeasureValue) bool {
+				table, _ := m.Column()
+				return table != model.Costs
+			})
+		}
+		if len(r.Measures) > 0 {
+			lasting.Results = append(lasting.Results, r)
+		}
+	}
+	isSteadyState := func(t layout.Block) bool { return t.Caption != nil }
+	return append(slices.DeleteFunc(all, isSteadyState), lists.Filter(lasting.ResultTables(pageWidth), isSteadyState)...)
 }
 
 // countSinglePoints says how many single points of failure a service has, and how much of its downtime they cause. It
