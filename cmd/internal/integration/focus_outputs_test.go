@@ -53,6 +53,9 @@ func TestEveryOutputShowsEveryLoss(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	for _, c := range lossCases() {
 		t.Run(c.measure+" "+c.shares, func(t *testing.T) {
+			if isSlow := c.measure == "outages" && c.shares == "unknown"; isSlow {
+				modeltest.SkipUnlessDeep(t)
+			}
 			t.Chdir(t.TempDir())
 			text := "param life = 30d\n" + c.design + "\nrequire s." + c.limit + "\n"
 			for file, content := range map[string]string{"m.nines": text, "new.nines": strings.Replace(text, "30d", "90d", 1)} {

@@ -294,9 +294,6 @@ func focusComparison(list []Design, names *summary.Names) *chart.Stacks {
 		bars = append(bars, bar)
 	}
 	length := summary.Focus{Measure: focus.Measure}.AmountName() // The periods may differ.
-	if isMeanTime := focus.Measure.Unit() == model.MTTF.Unit(); isMeanTime {
-		length = "1 / " + focus.Called()
-	}
 	k = k.WithNote("The bars show " + length + ", so a shorter bar is better.")
 	k.Finding = rangeFinding("The "+focus.Measure.Called(), values)
 	if mixesTimes {

@@ -239,6 +239,9 @@ func (f Focus) AmountName() string {
 	if f.Measure == model.Reliability {
 		return "the chance of " + f.Noun()
 	}
+	if isMeanTime := f.Measure.Unit() == model.MTTF.Unit(); isMeanTime {
+		return "the failure rate (1 / " + f.Called() + ")"
+	}
 	return "how often outages occur"
 }
 

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -190,7 +191,7 @@ func (x *Focused) shownShare() Shown {
 	return Shown{Value: v, Detail: quantity.Full, Derived: true}
 }
 
-// Remark returns a sentence on how the shares of x were found, or on why there are none. It is "" for exact shares.
+// Remark returns a sentence on how the shares of x were found, or on why there are none. Most exact shares need none.
 func (x *Focused) Remark() string {
 	switch {
 	case !x.Focus.IsSet() || x.Down == 0:
@@ -201,8 +202,19 @@ func (x *Focused) Remark() string {
 		return "The shares are simulated."
 	case x.IsRough():
 		return "The shares are estimates, with an error of about " + quantity.Plural(int(math.Ceil(100*x.Error)), "1 point.", "%d points.")
+	case x.blamesOnlySpare():
+		return "An outage belongs to the last member of a group to fail."
 	}
 	return ""
+}
+
+// blamesOnlySpare reports whether a replica is the only one of its group among the causes of x, and is not the first.
+func (x *Focused) blamesOnlySpare() bool {
+	declaration := func(c model.Cost) string { return model.Unindexed(c.Name) }
+	return slices.ContainsFunc(lists.Group(x.Budget, declaration), func(replicas []model.Cost) bool {
+		match := oneReplica.FindStringSubmatch(replicas[0].Name)
+		return len(replicas) == 1 && match != nil && match[2] != "1"
+	})
 }
 
 // SavingText writes the share of the loss that a fix of x removes, or adds.

@@ -171,7 +171,7 @@ func (v TargetView) fixFootnotes(fixes classifiedFixes) []string {
 		lines = append(lines, "A fix can save more than the share of its cause, because the failures of a combination split its downtime.")
 	}
 	if slices.ContainsFunc(listed, v.coversFailedFailovers) {
-		lines = append(lines, "A further spare helps because a standby tries it when a failover fails.")
+		lines = append(lines, "A further spare helps because the group tries it when a failover fails.")
 	}
 	// Explain the marks on simulated savings, unless the total downtime is simulated too.
 	hasInterval := func(fix model.Improvement) bool {

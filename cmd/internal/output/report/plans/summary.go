@@ -306,7 +306,11 @@ func (r *Improved) remainingCauses(p *model.Plan) string {
 		return ""
 	}
 	if p.Goal != nil {
-		text := "Largest remaining causes, roughly: " + strings.Join(causes, ", ") + "."
+		lead := "Largest remaining causes, roughly: "
+		if p.Steps == nil {
+			lead = "Largest causes: "
+		}
+		text := lead + strings.Join(causes, ", ") + "."
 		if reason := summary.FailoverReason(r.System, rows[0].Entries[0]); reason != "" {
 			text += " " + summary.UpperFirst(safe.Text(reason)) + "."
 		}
