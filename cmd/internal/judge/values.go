@@ -73,10 +73,22 @@ func Compare(before, after model.Value, paired *Difference) Change {
 		c.Trend = Better
 	case moves:
 		c.Trend = Worse
-	case c.Precise:
+	case c.Precise && !seemsToRecoverLater(before, after):
 		c.Trend = Same
 	}
 	return c
+}
+
+// seemsToRecoverLater reports whether both bounds on a calculated share of late recoveries have risen. The versions
+// share most of their error, so an overlap of their ranges is no evidence that nothing has changed.
+func seemsToRecoverLater(before, after model.Value) bool {
+	const leastRise = 1.001 // numerical integration can move the bounds by less
+	if before.Measure != model.Recovered || before.Method == model.Simulated || after.Method == model.Simulated {
+		return false
+	}
+	was := harmOf(before)
+	is := harmOf(after)
+	return is.Low > leastRise*was.Low && is.High > leastRise*was.High
 }
 
 // subtract returns after minus before, without rounding errors.

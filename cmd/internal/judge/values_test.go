@@ -73,3 +73,20 @@ func TestMayHide(t *testing.T) {
 		}
 	}
 }
+
+func TestOverlapHidesNoLaterRecovery(t *testing.T) {
+	around := func(late float64) model.Value {
+		v := exact(model.Recovered, 1-late)
+		v.Method = model.Approximate
+		v.Bounded = true
+		v.Low = v.Value - 0.01
+		v.High = v.Value + 0.01
+		v.Complement = model.Estimate{Value: late, Low: late - 0.01, High: late + 0.01}
+		return v
+	}
+	for late, want := range map[float64]Trend{0.39: Same, 0.4: Same, 0.41: Unclear, 0.43: Worse} {
+		if got := Compare(around(0.4), around(late), nil).Trend; got != want {
+			t.Errorf("from 0.4 to %g: got %v, want %v", late, got, want)
+		}
+	}
+}
