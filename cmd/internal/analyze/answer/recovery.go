@@ -129,14 +129,10 @@ func (d *decider) recoveries(ctx context.Context, q *model.Requirement) (model.V
 	if err != nil {
 		return model.Verdict{}, err
 	}
-	var delays [2]delayError
-	for i, t := range sys.Targets {
-		delays[i] = delayErrorOf(sys, t)
-	}
-	v := judgeRecoveries(q, results, delays)
-	isRough := v.Value != nil && isWiderThan(*v.Value, defaultUntil)
+	v := judgeRecoveries(q, results, delayErrors(sys, results[allOutages]))
+	isRough := v.Value != nil && isWiderThan(*v.Value, defaultUntil) && !hasPreciseRates(results)
 	if d.opts.Effort != SolverOnly && (v.Open || isRough) {
-		v, err = d.simulateRecoveries(ctx, sys, q, results, delays, false)
+		v, err = d.simulateRecoveries(ctx, sys, q, results, false)
 	}
 	if err != nil {
 		return model.Verdict{}, err
@@ -148,7 +144,7 @@ func (d *decider) recoveries(ctx context.Context, q *model.Requirement) (model.V
 	// The bound from the mean is loose, so it may leave no room for the error of an approximation.
 	isSettled := byMean.Status == model.Pass && !d.sys.Targets[q.Target].Approximated
 	if d.opts.Effort == Full && v.Open && !isSettled {
-		v, err = d.simulateRecoveries(ctx, sys, q, results, delays, true)
+		v, err = d.simulateRecoveries(ctx, sys, q, results, true)
 	}
 	if v.Status == model.Undecided && byMean.Status == model.Pass {
 		byMean.LongOutages = v.LongOutages
@@ -190,7 +186,7 @@ func (d *decider) solveChecked(ctx context.Context, sys *model.System, q Questio
 
 // simulateRecoveries decides q from a simulation of sys. It prefers the solver's rates where they are more precise.
 func (d *decider) simulateRecoveries(
-	ctx context.Context, sys *model.System, q *model.Requirement, solved []model.Result, delays [2]delayError, isRetry bool,
+	ctx context.Context, sys *model.System, q *model.Requirement, solved []model.Result, isRetry bool,
 ) (model.Verdict, error) {
 	found, err := d.simulateOutages(ctx, sys, model.Outages, isRetry)
 	if err != nil {
@@ -209,7 +205,7 @@ func (d *decider) simulateRecoveries(
 			results[i].Values = []model.Value{rate}
 		}
 	}
-	v := judgeRecoveries(q, results, delays)
+	v := judgeRecoveries(q, results, delayErrors(sys, solved[allOutages], found.Results[allOutages]))
 	d.addSimulation(v, *found)
 	return v, nil
 }
@@ -263,11 +259,30 @@ func judgeRecoveries(q *model.Requirement, results []model.Result, delays [2]del
 	}
 	rates[longOutages] = delays[longOutages].corrected(rates[longOutages], rates[allOutages].Value)
 	v := judgeValue(q, shareInTime(rates[allOutages], rates[longOutages]))
+	if v.Open && delays[longOutages].doubts != nil && hasPreciseRates(results) { // A simulation would have the same doubt.
+		v.Open = false
+		v.Reason = "the delays of health checks are approximated where failures overlap, which could change the verdict"
+		v.Help = "Choose a share outside this range, or a longer time limit."
+	}
 	v.LongOutages = &rates[longOutages]
 	if long := rates[longOutages]; long.Value > 0 {
 		v.Remarks = []string{quantity.Brief.InProse(long) + " outages per year last longer"}
 	}
 	return v
+}
+
+// hasPreciseRates reports whether the solver has found all rates of outages more precisely than a simulation would.
+func hasPreciseRates(results []model.Result) bool {
+	const maxWidth = 5e-3 // as a share of the rate
+	for _, r := range results {
+		rate, known := r.Find(model.Outages)
+		rate = withSafeBounds(rate)
+		bounds := rate.Bounds()
+		if !known || rate.Method == model.Simulated || !isReliable(&rate) || bounds.High-bounds.Low > maxWidth*rate.Value {
+			return false
+		}
+	}
+	return true
 }
 
 // shareInTime returns 1 - long/all for two rates of outages. Its bounds hold whenever the bounds of both rates do.

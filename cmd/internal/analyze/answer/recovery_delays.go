@@ -3,95 +3,220 @@ package answer
 import (
 	"cmp"
 	"math"
+	"reflect"
 	"slices"
 
 	"nines/model"
 )
 
 // The steps into which a health check divides a fault have only the right means, so the engines miscount the outages
-// that exceed a limit. This file corrects their rate for the faults that come alone, and estimates the remaining error.
+// that exceed a limit. This file corrects their rate, and estimates the remaining error.
 
-// A delayError is the rate of outages per year that the engines lack for a target. It may be negative.
+// A delayError is the error in the engines' count of the outages of a target. All rates are per year.
 type delayError struct {
-	rate   float64
-	doubts []delayDoubt
+	rate      float64 // the outages that the engines lack; it may be negative
+	margin    float64 // the error of rate itself
+	explained float64 // the outages in the engines' count that rate has corrected
+	doubts    []delayDoubt
 }
 
-// A delayDoubt is an error of unknown sign. It is at most a rate per year, and at most a share of the outages that
-// involve its fault.
-type delayDoubt struct{ rate, share float64 }
+// A delayDoubt is a possible error. It is at most a rate, and at most a share of the outages that involve its fault.
+type delayDoubt struct {
+	rate, share float64
+	sign        float64 // positive if the engines can only lack outages, negative for the opposite, and 0 if unknown
+	isAlone     bool    // the fault is an outage by itself, so the doubt also applies to the explained outages
+}
 
-// delayErrorOf returns the error in the outages of t.
-func delayErrorOf(sys *model.System, t model.Target) (total delayError) {
+// delayErrors returns the errors of the two targets of withLongOutages. known holds results for all outages.
+func delayErrors(sys *model.System, known ...model.Result) (delays [2]delayError) {
 	if !slices.ContainsFunc(sys.Parts, func(p model.Part) bool { return isChecked(&p) }) {
-		return total
+		return delays
 	}
-	sys = sys.ObservedBy(t)
-	relevant := sys.Relevant([]model.Target{t})
-	busy, rate := 0.0, 0.0 // of all parts
-	for _, part := range relevant {
-		b, r := busyShare(&sys.Parts[part])
-		busy += b
-		rate += r
-	}
-	effects := newFaultEffects(sys, t)
-	limits := faultLimits(sys, t)
-	loadVaries := sys.LoadsAt(0) != sys
-	known := faultLengths{}
-	for _, part := range relevant {
-		p := &sys.Parts[part]
-		if !isChecked(p) {
-			continue
+	for i, t := range sys.Targets {
+		disturbed := 1.0
+		for _, r := range known {
+			down, hasDown := r.Find(model.Unavailability)
+			outages, hasOutages := r.Find(model.Outages)
+			if hasDown && hasOutages {
+				disturbed = min(disturbed, down.Bounds().High+t.Over*outages.Bounds().High/t.Year())
+			}
 		}
-		ownBusy, ownRate := busyShare(p)
-		perYear := t.Year() / (1 + ownBusy) // a part fails only while it is up
-		isStruck := slices.ContainsFunc(sys.Shocks, func(s model.Shock) bool { return slices.Contains(s.Parts, part) })
-		isUnsure := loadVaries || isStruck || len(limits[part]) > 1
-		for _, limit := range limits[part] {
-			written, translated := known.ratesOver(sys, part, limit, effects.stops(part))
-			lacking := perYear * (written - translated)
-			if isUnsure { // anything from none to all of it applies
-				lacking /= 2
-				total.doubts = append(total.doubts, delayDoubt{rate: math.Abs(lacking), share: math.Inf(1)})
-			}
-			total.rate += lacking
-			if limit == 0 {
-				continue
-			}
+		delays[i] = delayErrorOf(sys.Hard().ObservedBy(t), t, disturbed)
+	}
+	return delays
+}
 
-			overlap := busy - ownBusy + limit*(rate-ownRate) // the chance that a fault does not come alone
-			if t.Hours != nil {
-				const edgesPerWeek = 14 // the hours usually begin and end once a day
-				overlap += edgesPerWeek * limit / (t.Hours.Share() * model.Week)
-			}
-			// Together with another failure or a failover, the undetected time or the whole fault may be the outage.
-			for _, c := range []model.Condition{model.Lost, model.Down} {
-				chance := min(1, overlap)
-				if isUnsure && c == model.Lost || effects.startsFailover(part, c) {
-					chance = 1
-				}
-				isOutage := func(s faultStep) bool { return c == model.Down || s.isUndetected() }
-				written, translated := known.ratesOver(sys, part, limit, isOutage)
-				// An overlap also depends on the faults that are a little longer.
-				writtenLater, translatedLater := known.ratesOver(sys, part, limit+checkInterval(p)/2, isOutage)
-				if gap := max(math.Abs(written-translated), math.Abs(writtenLater-translatedLater)); gap > 0 {
-					total.doubts = append(total.doubts, delayDoubt{rate: chance * perYear * gap, share: gap / translated})
-				}
-			}
+// delayErrorOf returns the error in the outages of t. disturbed is the chance that t is down within t.Over seconds of a
+// random moment.
+func delayErrorOf(sys *model.System, t model.Target, disturbed float64) (total delayError) {
+	c := newDelayCount(sys, t, disturbed)
+	levels := loadLevels(sys, t)
+	first := c.errorAt(levels[0].sys)
+	differs := func(l loadLevel) bool { return !reflect.DeepEqual(c.errorAt(l.sys), first) }
+	if !slices.ContainsFunc(levels[1:], differs) {
+		return first
+	}
+	c.edges += float64(len(sys.Changes())) / model.Week
+	for _, l := range levels {
+		e := c.errorAt(l.sys)
+		total.rate += l.share * e.rate
+		total.margin += l.share * e.margin
+		total.explained += l.share * e.explained
+		for _, d := range e.doubts {
+			d.rate *= l.share
+			total.doubts = append(total.doubts, d)
 		}
 	}
 	return total
 }
 
-// doubt returns the sum of e.doubts for a rate of counted outages. Each outage is taken to involve at most two faults.
-func (e delayError) doubt(counted float64) (rate float64) {
-	faults := 2 * counted
+// A delayCount holds what is needed to calculate the delayError of a target.
+type delayCount struct {
+	sys        *model.System
+	target     model.Target
+	parts      []*faultSource
+	known      faultLengths
+	tails      map[string]faultTail // by a description of the faults
+	busy, rate float64              // the sums of busyShare
+	disturbed  float64              // see delayErrorOf
+	inWindow   float64              // see serviceWindows
+	edges      float64              // how often per second the service hours begin, or a load that matters changes
+}
+
+// A faultSource is a part that can affect the target.
+type faultSource struct {
+	index       int
+	own, struck *model.Part // see splitModes
+	limits      []float64   // see faultLimits
+	busy, rate  float64     // see busyShare
+	up          float64     // the share of time in which it can fail
+}
+
+func newDelayCount(sys *model.System, t model.Target, disturbed float64) *delayCount {
+	c := &delayCount{sys: sys, target: t, known: faultLengths{}, tails: map[string]faultTail{}, disturbed: disturbed}
+	c.inWindow, c.edges = serviceWindows(t)
+	limits := faultLimits(sys, t)
+	for _, part := range sys.Relevant([]model.Target{t}) {
+		p := &faultSource{index: part, limits: limits[part], up: upShare(sys, part)}
+		p.own, p.struck = splitModes(sys, part)
+		p.busy, p.rate = busyShare(&sys.Parts[part])
+		c.busy += p.busy
+		c.rate += p.rate
+		c.parts = append(c.parts, p)
+	}
+	return c
+}
+
+// errorAt returns the error if the loads are always as in loaded.
+func (c *delayCount) errorAt(loaded *model.System) (e delayError) {
+	effects := newFaultEffects(loaded, c.target)
+	cuts := c.cutSets(effects)
+	for _, p := range c.parts {
+		if !isChecked(&c.sys.Parts[p.index]) {
+			continue
+		}
+		partners := c.partnersOf(p, cuts, effects)
+		for _, limit := range p.limits {
+			c.addSingle(&e, effects, p, limit)
+			if limit > 0 {
+				c.addDoubts(&e, effects, p, partners, limit, model.Lost)
+				c.addDoubts(&e, effects, p, partners, limit, model.Down)
+			}
+		}
+	}
+	for _, cut := range cuts {
+		c.addOverlap(&e, cut)
+	}
+	return e
+}
+
+// interference returns the chance that another fault, or an edge, meets the faults of some parts within limit seconds.
+// If isAlone is set, one fault is an outage by itself, so only the other outages of the target can change its length.
+func (c *delayCount) interference(limit float64, isAlone bool, parts ...*faultSource) float64 {
+	busy := c.busy
+	rate := c.rate
+	for _, p := range parts {
+		busy -= p.busy
+		rate -= p.rate
+	}
+	chance := max(0, busy+limit*rate)
+	if isAlone && limit == c.target.Over { // a tolerance hides outages that could still prolong the fault
+		chance = min(chance, c.disturbed)
+	}
+	return min(1, chance+limit*c.edges)
+}
+
+// addSingle corrects the outages that one fault of p causes.
+func (c *delayCount) addSingle(e *delayError, effects *faultEffects, p *faultSource, limit float64) {
+	perYear := c.target.Year() * c.inWindow * p.up
+	for _, faults := range []*model.Part{p.own, p.struck} {
+		written, translated := c.known.ratesOver(faults, limit, effects.stops(p.index))
+		lacking := perYear * (written - translated)
+		if faults == p.struck || len(p.limits) > 1 { // anything from none to all of it applies
+			lacking /= 2
+			e.margin += math.Abs(lacking)
+		} else {
+			e.explained += perYear * translated * (1 - c.interference(limit, true, p))
+		}
+		e.rate += lacking
+
+		// A fault that begins later can still exceed the limit in another window.
+		gap := 0.0
+		for _, pause := range servicePauses(c.target) {
+			written, translated := c.known.ratesOver(faults, limit+pause, effects.stops(p.index))
+			gap = max(gap, math.Abs(written-translated))
+		}
+		e.margin += c.target.Year() * max(0, 1-c.inWindow) * p.up * gap
+	}
+}
+
+// addDoubts allows for the faults of p that meet another failure or a failover. The outage may then be their undetected
+// time (if last is Lost) or the whole fault (if last is Down). It leaves out the overlaps with partners.
+func (c *delayCount) addDoubts(
+	e *delayError, effects *faultEffects, p *faultSource, partners []*faultSource, limit float64, last model.Condition,
+) {
+	perYear := c.target.Year() * p.up
+	isOutage := func(s faultStep) bool { return last == model.Down || s.isUndetected() }
+	isAlone := effects.stops(p.index)(faultStep{Condition: last})
+	chance := c.interference(limit, isAlone, append(partners, p)...)
+	if len(p.limits) > 1 && last == model.Lost || effects.startsFailover(p.index, last) {
+		chance = 1
+	}
+	for _, faults := range []*model.Part{p.own, p.struck} {
+		written, translated := c.known.ratesOver(faults, limit, isOutage)
+		// An overlap also depends on the faults that are a little longer.
+		writtenLater, translatedLater := c.known.ratesOver(faults, limit+checkInterval(faults)/2, isOutage)
+		if gap := max(math.Abs(written-translated), math.Abs(writtenLater-translatedLater)); gap > 0 {
+			e.doubts = append(e.doubts, delayDoubt{rate: chance * perYear * gap, share: gap / translated, isAlone: isAlone})
+		}
+		// The faults of a shock begin together, so the error has a known sign. The outage may need all of them to last.
+		if gap := written - translated; faults == p.struck && !isAlone && gap != 0 {
+			share := math.Abs(math.Pow(written/translated, float64(mostStruck(c.sys, p.index)))-1) / faultsPerOutage
+			e.doubts = append(e.doubts, delayDoubt{rate: perYear * math.Abs(gap), share: share, sign: gap})
+		}
+	}
+}
+
+// faultsPerOutage is the number of faults that an outage is taken to involve at most.
+const faultsPerOutage = 2
+
+// doubt returns how far the true rate may be above (sign 1) or below (sign -1) the corrected one, given the rate that
+// the engines have counted.
+func (e delayError) doubt(counted, sign float64) float64 {
+	rate := e.margin
+	faults := map[bool]float64{ // by delayDoubt.isAlone
+		true:  faultsPerOutage * (counted + math.Abs(e.rate)),
+		false: faultsPerOutage * max(0, counted-e.explained),
+	}
 	for _, d := range slices.SortedStableFunc(slices.Values(e.doubts), func(a, b delayDoubt) int {
 		return cmp.Compare(b.share, a.share)
 	}) {
+		if d.sign*sign < 0 || d.share == 0 {
+			continue
+		}
 		if !math.IsInf(d.share, 1) {
-			involved := min(faults, d.rate/d.share)
-			faults -= involved
+			involved := min(faults[d.isAlone], d.rate/d.share)
+			faults[d.isAlone] -= involved
 			d.rate = involved * d.share
 		}
 		rate += d.rate
@@ -106,7 +231,9 @@ func (e delayError) corrected(v model.Value, all float64) model.Value {
 		rounding  = 1e-12 // as a share of all outages
 	)
 	before := v.Bounds()
-	doubt := e.doubt(before.High)
+	below := e.doubt(before.High, -1)
+	above := e.doubt(before.High, 1)
+	doubt := max(below, above)
 	if math.Abs(e.rate)+doubt <= rounding*all {
 		return v
 	}
@@ -125,107 +252,8 @@ func (e delayError) corrected(v model.Value, all float64) model.Value {
 		v.Note = "the delays of health checks are approximated where failures overlap"
 	}
 	if v.Bounded {
-		v.Low = min(v.Value, max(0, before.Low+e.rate-doubt))
-		v.High = max(v.Value, before.High+e.rate+doubt)
+		v.Low = min(v.Value, max(0, before.Low+e.rate-below))
+		v.High = max(v.Value, before.High+e.rate+above)
 	}
 	return v
-}
-
-// busyShare returns the time that p is failed per second that it is up, but at most 1 for a failure without a repair.
-// It also returns its failures per second that it is up.
-func busyShare(p *model.Part) (busy, rate float64) {
-	for _, m := range p.Modes {
-		switch {
-		case m.Every == nil || m.Starts != nil:
-			continue
-		case m.Repair == nil:
-			busy++
-		default:
-			for _, s := range stepsOf(m) {
-				busy += s.Lasts.Mean() / m.Every.Mean()
-			}
-		}
-		rate += 1 / m.Every.Mean()
-	}
-	return busy, rate
-}
-
-// faultLimits returns, by part, the lengths beyond which its faults count for t. There is one for each combination of
-// `tolerates` and `recovers in` on the way to it.
-func faultLimits(sys *model.System, t model.Target) map[int][]float64 {
-	limits := map[int][]float64{}
-	visited := map[int][]float64{} // by node
-	var visit func(node int, limit float64)
-	visit = func(node int, limit float64) {
-		if slices.Contains(visited[node], limit) {
-			return
-		}
-		visited[node] = append(visited[node], limit)
-		n := &sys.Nodes[node]
-		for _, child := range n.Children {
-			visit(child, max(0, limit-n.Recovers)+n.Tolerates)
-		}
-		if n.Kind != model.Leaf {
-			return
-		}
-		for _, part := range sys.WithSurroundings(n.Part) {
-			if !slices.Contains(limits[part], limit) {
-				limits[part] = append(limits[part], limit)
-			}
-		}
-	}
-	visit(t.Node, t.Over)
-	return limits
-}
-
-// faultEffects tells what the failure of a single part does to a target, once any failover is complete.
-type faultEffects struct {
-	settled *model.Structure
-	target  model.Target
-	healthy *model.Evaluation
-	members []int // the children of the standbys and electing quorums
-}
-
-func newFaultEffects(sys *model.System, t model.Target) *faultEffects {
-	f := &faultEffects{settled: model.NewStructure(sys.Settled()), target: t}
-	f.healthy = f.evaluate(0, faultStep{})
-	for node := range sys.Nodes {
-		if sys.Timed(node) {
-			f.members = append(f.members, sys.Nodes[node].Children...)
-		}
-	}
-	return f
-}
-
-func (f *faultEffects) evaluate(part int, s faultStep) *model.Evaluation {
-	sys := f.settled.System
-	state := model.Snapshot{
-		Conditions: make([]model.Condition, len(sys.Parts)),
-		Splits:     make([]model.Split, len(sys.Parts)),
-		Live:       make([]int, len(sys.Deploys)),
-	}
-	state.Conditions[part] = s.Condition
-	state.Splits[part] = s.Split
-	return f.settled.Evaluate(state)
-}
-
-// stops returns a function that reports whether the target is down in a step of a fault of part.
-func (f *faultEffects) stops(part int) func(faultStep) bool {
-	return func(s faultStep) bool {
-		up, err := f.evaluate(part, s).Up(f.target)
-		return err == nil && !up
-	}
-}
-
-// startsFailover reports whether a member of a standby or quorum fails requests while part is in the condition c.
-func (f *faultEffects) startsFailover(part int, c model.Condition) bool {
-	if f.members == nil {
-		return false
-	}
-	failed := f.evaluate(part, faultStep{Condition: c})
-	return slices.ContainsFunc(f.members, func(member int) bool {
-		now, _ := failed.Shares(member)
-		usual, _ := f.healthy.Shares(member)
-		return now.OK < usual.OK-model.UpTolerance
-	})
 }

@@ -125,7 +125,73 @@ func TestRecoveriesOfOverlaps(t *testing.T) {
 	for _, limit := range []float64{50, 715, 735, 755} {
 		longer := min(1, max(0, 750-limit)/30)
 		beyond := max(0, 720-limit) + longer*longer*15
-		checkRecovered(t, SolverOnly, text, limit, 1-longer*beyond/735, 1e-9, 0.03)
+		checkRecovered(t, SolverOnly, text, limit, 1-longer*beyond/735, 1e-9, 0.01)
+	}
+}
+
+// TestRecoveriesOfEjectedReplicas checks a pool that is down only while all n members are. Each is away for a geometric
+// number of ejection times, so the overlap exceeds a multiple t of them with the probability exp(-n t / repair).
+func TestRecoveriesOfEjectedReplicas(t *testing.T) {
+	for _, n := range []int{2, 3} {
+		text := fmt.Sprintf(`component pod { fails every 30d repair 1m }
+			service s { runs pod x %d retry %d eject for 30s }`, n, n-1)
+		for _, limit := range []float64{60, 120} {
+			late := math.Exp(-float64(n) * limit / 60)
+			checkRecovered(t, SolverOnly, text, limit, 1-late, 0, 0.06*late)
+		}
+	}
+}
+
+// TestRecoveriesOfOneReplica has outages of 720 to 750 s, and surroundings that must not blur their share.
+func TestRecoveriesOfOneReplica(t *testing.T) {
+	const pool = `component pod { fails every 30d repair fixed(10m) capacity 1000 rps }
+		service api { runs pod x 1 ` + checked + " }\n"
+	for _, c := range []struct {
+		rest        string
+		want, width float64
+	}{
+		{rest: "component w { fails every 1d repair 1d }\nservice s { needs api optional w }", want: 1.0 / 3},
+		{rest: "component w { fails every 10d repair 1d }\nservice s { needs api, 1 of w x 10 }", want: 1.0 / 3, width: 0.04},
+		{rest: "service s { needs api demand 900 rps mon-fri 08:00-20:00 else 100 rps }", want: 1.0 / 3, width: 0.06},
+		{rest: "service s { needs api }\nshock every 300d hits api.pod each 100% repair fixed(1m)", want: (10.0/3 + 1) / 11},
+	} {
+		checkRecovered(t, Limited, pool+c.rest, 730, c.want, 1e-6, c.width)
+	}
+}
+
+// TestDelayErrorCountsOnlyExposedTime checks the share of the correction that service hours and domains leave.
+func TestDelayErrorCountsOnlyExposedTime(t *testing.T) {
+	lacking := func(zone, hours string) float64 {
+		sys := load(t, "domain z { "+zone+` }
+			component pod in z { fails every 30d repair fixed(10m) }
+			service s { runs pod x 1 `+checked+" "+hours+` }
+			require s recovers within 730s`)
+		return delayErrors(withLongOutages(sys, &sys.Requirements[0]))[longOutages].rate
+	}
+	whole := lacking("never fails", "")
+	for _, c := range []struct {
+		zone, hours string
+		want        float64
+	}{
+		{zone: "never fails", hours: "hours mon-fri 08:00-08:10", want: 0},
+		{zone: "never fails", hours: "hours mon-fri 08:00-08:20", want: 5 * (1200 - 730.0) / model.Week},
+		{zone: "fails every 10d repair fixed(5d)", want: 2.0 / 3},
+	} {
+		if got := lacking(c.zone, c.hours) / whole; !(math.Abs(got-c.want) <= 1e-3*c.want) {
+			t.Errorf("%+v: got %g", c, got)
+		}
+	}
+}
+
+// TestDoubtOfDelaysIsFinal checks that a verdict asks for no simulation if the engines' rates are precise.
+func TestDoubtOfDelaysIsFinal(t *testing.T) {
+	sys := load(t, `component pod { fails every 30d repair 1m }
+		service s { runs pod x 2 retry 1 eject for 30s }
+		require s recovers within 1m with 86.466%`)
+	d := &decider{sys: sys, opts: DecideOptions{Effort: SolverOnly, Confidence: 0.95}, isSample: true}
+	v, err := d.recoveries(t.Context(), &sys.Requirements[0])
+	if err != nil || v.Status != model.Undecided || v.Open || v.Help == "" {
+		t.Errorf("got %+v and the error %v", v, err)
 	}
 }
 

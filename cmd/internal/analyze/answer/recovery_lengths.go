@@ -19,7 +19,8 @@ type faultStep model.Phase
 // isUndetected reports whether any observer still sends requests to the failed part.
 func (step faultStep) isUndetected() bool { return step.Condition.Hidden() || step.Split.See.Hidden() }
 
-// stepsOf returns the steps of a fault in the mode m, which must have a repair.
+// stepsOf returns the steps of a fault in the mode m, which must have a repair. A resync is no step, because requests
+// succeed during it.
 func stepsOf(m model.Mode) (steps []faultStep) {
 	phases := m.Phases
 	if phases == nil && m.Kind.Hidden() {
@@ -69,27 +70,44 @@ func (known faultLengths) remember(calculate func() float64, inputs ...any) floa
 	return known[key]
 }
 
-// ratesOver returns the outages longer than limit per second that a part is up, by its declared and by its translated
-// modes. isOutage says which steps belong to the outage.
-func (known faultLengths) ratesOver(
-	sys *model.System, part int, limit float64, isOutage func(faultStep) bool,
-) (written, translated float64) {
+// splitModes returns two copies of a part that divide the modes that a health check can rewrite. struck has those in
+// which a shock takes down other parts too, and own has the rest. They have no Declared modes unless the part isChecked.
+func splitModes(sys *model.System, part int) (own, struck *model.Part) {
 	p := &sys.Parts[part]
 	hasCrew := slices.ContainsFunc(sys.Crews, func(c model.Crew) bool { return slices.Contains(c.Parts, part) })
-	// A repair that waits for a person begins after the detection, so its steps are independent anyway.
-	isRewritten := func(m model.Mode) bool {
-		waits := m.Repair == nil || m.Shift != nil || hasCrew && m.NeedsRepairer()
-		return !waits && m.Round == nil && m.Starts == nil && m.Kind != model.FailByzantine
-	}
-	for _, m := range p.Declared {
-		if isRewritten(m) {
-			written += known.writtenOver(p, m, limit, isOutage) / m.Every.Mean()
+	split := func(modes []model.Mode) (single, shared []model.Mode) {
+		for i, m := range modes {
+			// A repair that waits for a person begins after the detection, so its steps are independent anyway.
+			waits := m.Repair == nil || m.Shift != nil || hasCrew && m.NeedsRepairer()
+			if waits || m.Every == nil || m.Round != nil || m.Starts != nil || m.Kind == model.FailByzantine {
+				continue
+			}
+			if k := sys.ShockOf(part, i); k != model.None && len(sys.Shocks[k].Parts) > 1 {
+				shared = append(shared, m)
+			} else {
+				single = append(single, m)
+			}
 		}
+		return single, shared
+	}
+	var declared []model.Mode
+	if isChecked(p) {
+		declared = p.Declared
+	}
+	own = new(*p)
+	struck = new(*p)
+	own.Modes, struck.Modes = split(p.Modes)
+	own.Declared, struck.Declared = split(declared)
+	return own, struck
+}
+
+// ratesOver returns the outages longer than limit per second that p is up, by its declared and by its translated
+// modes. p comes from splitModes. isOutage says which steps belong to the outage.
+func (known faultLengths) ratesOver(p *model.Part, limit float64, isOutage func(faultStep) bool) (written, translated float64) {
+	for _, m := range p.Declared {
+		written += known.writtenOver(p, m, limit, isOutage) / m.Every.Mean()
 	}
 	for _, m := range p.Modes {
-		if !isRewritten(m) {
-			continue
-		}
 		var laws []dist.Law
 		for _, s := range stepsOf(m) {
 			if isOutage(s) {
@@ -97,6 +115,9 @@ func (known faultLengths) ratesOver(
 			}
 		}
 		translated += known.remember(func() float64 { return sumOver(laws, limit) }, laws, limit) / m.Every.Mean()
+	}
+	if p.Declared == nil {
+		return translated, translated
 	}
 	return written, translated
 }

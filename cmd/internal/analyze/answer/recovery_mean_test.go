@@ -55,7 +55,7 @@ func TestMeanOutageBoundHolds(t *testing.T) {
 		pair := withLongOutages(sys, q)
 		bound := d.judgeByMeanOutage(t.Context(), pair, q).Value
 		unsolved := emptyResults(pair, nil, context.Canceled)
-		counted, err := d.simulateRecoveries(t.Context(), pair, q, unsolved, [2]delayError{}, false)
+		counted, err := d.simulateRecoveries(t.Context(), pair, q, unsolved, false)
 		if err != nil || bound == nil {
 			t.Fatalf("got the bound %v and the error %v for\n%s", bound, err, text)
 		}
