@@ -216,7 +216,7 @@ func (r *Improved) nextStep() string {
 	case changing == 0 && slices.ContainsFunc(r.Further, isUsefulAdvice):
 		return "make the advised changes at the lines shown, and run nines check."
 	case r.Written != "" && isAboutOutages:
-		return "nines check " + written + " confirms the plan, and nines plot " + written + " draws the result."
+		return "nines check " + written + " confirms the plan. To draw it, add --plot plan.svg to this command."
 	case r.Written != "":
 		return "nines eval " + written + " shows the results for the changed model."
 	case changing > 1:
