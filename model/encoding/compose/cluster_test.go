@@ -58,6 +58,25 @@ configs:
   web: {image: web, environment: {CART_URL: "http://cart", SEARCH_URL: "http://search"}}
   cart: {image: app}
   search: {image: app}`, "web1>cart>search cart1 search1"},
+		{"other variables", `
+  web: {image: web, environment: {A_URL: "http://api1", B_URL: "http://api2"}}
+  api1: {image: api}
+  api2: {image: api}`, "web1>api1>api2 api11 api21"},
+		{"variables of two versions", `
+  web: {image: web, environment: {API_V1_URL: "http://api1", API_V2_URL: "http://api2"}}
+  api1: {image: api}
+  api2: {image: api}`, "web1>api1>api2 api11 api21"},
+		{"numbered variables", `
+  web: {image: web, environment: {BACKEND_1: "http://api1", BACKEND_2: "http://api2"}}
+  api1: {image: api}
+  api2: {image: api}`, "web1>api1 api12 ?"},
+		{"other ports", `
+  site1: {image: site, ports: ["81:80"]}
+  site2: {image: site, ports: ["82:80"]}`, "site11 site21"},
+		{"other ports behind a proxy", `
+  proxy: {image: nginx, depends_on: [site1, site2]}
+  site1: {image: site, ports: ["81:80"]}
+  site2: {image: site, ports: ["82:80"]}`, "proxy1>site1 site12 ?"},
 		{"other code", `
   proxy: {image: nginx, depends_on: [cart, search]}
   cart: {image: node, volumes: ["./cart:/app"]}

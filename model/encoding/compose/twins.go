@@ -60,15 +60,43 @@ func (r *decoder) sourcesOf(s *service) []string {
 // A caller is a service that calls another one, with that call.
 type caller struct {
 	*service
-	call topology.Call
+	call    topology.Call
+	purpose string // see purposesOf
+}
+
+// versionWord matches the version in a name such as "api_v2_url".
+var versionWord = regexp.MustCompile(`(?:^|[-_.])v\d+`)
+
+// purposesOf returns a text for each numbered callee that s tells from the others by its variable, as with OLD_URL and
+// NEW_URL. Variables that are only numbered, such as BACKEND_1 and BACKEND_2, have the same purpose.
+func purposesOf(s *service) map[string]string {
+	isVariable := map[string]bool{}
+	for _, v := range s.environment {
+		isVariable[v.name] = true
+	}
+	purposes := map[string]string{}
+	firsts := map[string]string{} // by the stem of the callee
+	differs := map[string]bool{}  // likewise
+	for _, c := range s.Calls {
+		if isVariable[c.Source] {
+			name := strings.ToLower(c.Source)
+			purposes[c.To] = stemOf(name) + versionWord.FindString(name)
+			stem := stemOf(c.To)
+			firsts[stem] = cmp.Or(firsts[stem], purposes[c.To])
+			differs[stem] = differs[stem] || firsts[stem] != purposes[c.To]
+		}
+	}
+	maps.DeleteFunc(purposes, func(callee, _ string) bool { return !differs[stemOf(callee)] })
+	return purposes
 }
 
 // groupTwins joins the twins. It sets isTwin for those that no proxy lists as alternatives.
 func (r *decoder) groupTwins(g *grouping) {
 	callers := map[string][]caller{}
 	for _, s := range r.services {
+		purposes := purposesOf(s)
 		for _, c := range s.Calls {
-			callers[c.To] = append(callers[c.To], caller{service: s, call: c})
+			callers[c.To] = append(callers[c.To], caller{service: s, call: c, purpose: purposes[c.To]})
 		}
 	}
 	users := map[string]int{} // by image or build
@@ -135,6 +163,11 @@ const balancedKey = "balanced "
 // Each key has one of the sources, and a sign that the services have the same role. One image can hold several
 // applications, and two databases with the same image and caller usually hold different data.
 func (r *decoder) twinKeys(s *service, sources []string, callers []caller) (keys []string) {
+	isToPeer := func(c topology.Call) bool { return stemOf(c.To) == stemOf(s.Name) }
+	ports := ""
+	if !s.isStore && len(callers) == 0 && len(s.publicHosts) == 0 && !slices.ContainsFunc(s.Calls, isToPeer) {
+		ports = strings.Join(s.ports, " ") // users choose such a service by its port
+	}
 	// The members of a cluster call each other, and a copy of a caller is the same caller.
 	callers = slices.DeleteFunc(slices.Clone(callers), func(c caller) bool { return stemOf(c.Name) == stemOf(s.Name) })
 	roles := r.storeRoles
@@ -143,7 +176,7 @@ func (r *decoder) twinKeys(s *service, sources []string, callers []caller) (keys
 	}
 	for _, role := range roles(s, callers) {
 		for _, source := range sources {
-			keys = append(keys, role+"\n"+source)
+			keys = append(keys, role+"\n"+source+"\n"+ports)
 		}
 	}
 	return keys
@@ -188,7 +221,7 @@ func (r *decoder) applicationRoles(s *service, callers []caller) (roles []string
 	ways := map[string]bool{} // how the callers address s
 	group := ""
 	for _, c := range callers {
-		names[stemOf(c.Name)] = true
+		names[stemOf(c.Name)+" "+c.purpose] = true
 		ways[strings.Join(topology.Words(c.call.Source), " ")] = true
 		if c.call.Group != "" {
 			group = cmp.Or(group, stemOf(c.Name)+" "+c.call.Group)
