@@ -387,7 +387,7 @@ func (d *drafter) declaration(s *topology.Service) string {
 	if !hasDeploys(*s) {
 		noDeploys = "no deploys\n"
 	}
-	if s.Agreement == topology.InSync {
+	if s.Agreement == topology.InSync && s.Partition != nil {
 		members = fmt.Sprintf("%d of %s", requiredInstances(s), members)
 	} else if s.Agreement != topology.Majority || size <= 2 {
 		return serviceText(s, name, d.runsClause(s, members)+failures+d.dependencyClauses(s)+noDeploys)
@@ -404,12 +404,15 @@ func (d *drafter) declaration(s *topology.Service) string {
 	return quorum + serviceText(s, name, failures+d.dependencyClauses(s, quorumName)+noDeploys)
 }
 
+// pairComment explains the `2 of` of two replicas that vote.
+const pairComment = "# a majority of 2 needs both replicas"
+
 // runsClause returns the `runs` line of s, for members such as "pod x 3 in zone".
 func (d *drafter) runsClause(s *topology.Service, members string) string {
 	checked := members + healthCheck(s)
 	switch {
 	case s.Agreement == topology.Majority && s.Instances == 2:
-		return fmt.Sprintf("runs 2 of %s  # a majority of 2 needs both replicas\n", checked)
+		return fmt.Sprintf("runs 2 of %s  %s\n", checked, pairComment)
 	case requiredInstances(s) > 1:
 		return fmt.Sprintf("runs %d of %s\n", requiredInstances(s), checked)
 	}

@@ -133,8 +133,18 @@ func (u *update) mergeRequired(b *block, m *syntax.Members, size int, before, s 
 		u.insert(m.Pos.Offset, v.now+" of ")
 	case required == 1 && u.runsOf(b) != nil:
 		u.deleteBytes(m.Pos.Offset, m.Part.Extent().Pos.Offset)
+		u.dropPairComment(m)
 	default:
 		u.replace(m.K, v.now)
+	}
+}
+
+// dropPairComment deletes the pairComment after the replicas m, if they have one.
+func (u *update) dropPairComment(m *syntax.Members) {
+	end := m.EndPos.Offset
+	line, _, _ := strings.Cut(string(u.text[end:]), "\n")
+	if before, _, found := strings.Cut(line, pairComment); found {
+		u.deleteBytes(end+len(strings.TrimRight(before, " ")), end+len(before)+len(pairComment))
 	}
 }
 

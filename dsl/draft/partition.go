@@ -22,7 +22,7 @@ func (u *update) keepBrokers(t *topology.Topology, s *topology.Service, name str
 }
 
 // limitToPartition replaces the brokers of a Kafka cluster with the replicas of one partition. It returns the
-// questions about them. Any other service stays as it is.
+// questions about them. Any other service stays as it is. s keeps its Partition if it is to be a `quorum`.
 func limitToPartition(s *topology.Service, name string) (questions []topology.Question) {
 	p := s.Partition
 	if p == nil {
@@ -37,6 +37,9 @@ func limitToPartition(s *topology.Service, name string) (questions []topology.Qu
 		questions = append(questions, canWait(topology.Assume(s.Name, claim, otherwise)))
 	}
 	hasQuorum := s.Agreement == topology.Majority && brokers > 2 // scripts and requirements may name it
+	if !hasQuorum {
+		s.Partition = nil // they may name the service and its replicas instead
+	}
 	s.Agreement = topology.InSync
 	s.Needed, s.Instances = p.Size(brokers)
 	size := fmt.Sprintf("`%d of` and `x %d`", s.Needed, s.Instances)

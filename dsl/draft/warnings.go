@@ -97,7 +97,8 @@ func (u *update) withSuppressions(updated []byte) []byte {
 	if hasZone && u.topology.Platform == topology.Kubernetes && !u.earlierRules {
 		starts["W103"] = "One failure of `"
 	}
-	if slices.ContainsFunc(u.topology.Services, func(s topology.Service) bool { return s.Partition != nil }) {
+	isKafka := func(s topology.Service) bool { return s.Partition != nil || s.Agreement == topology.InSync }
+	if slices.ContainsFunc(u.topology.Services, isKafka) {
 		starts["W113"] = "A quorum of "
 		starts[noRedundancy] = "No redundancy: "
 	}
