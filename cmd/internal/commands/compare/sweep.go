@@ -122,7 +122,8 @@ func sweep(p *cli.Program, files []string, f *sweepFlags) error {
 			return err
 		}
 	}
-	if err := present.EvaluateSweep(p.Ctx, a, s, f.varied, len(f.measures.Chosen) > 0); err != nil {
+	isOnlyCSV := f.Format.Value == "csv" && f.picture.File == "" // CSV has no added measures
+	if err := present.EvaluateSweep(p.Ctx, a, s, f.varied, len(f.measures.Chosen) > 0 || isOnlyCSV); err != nil {
 		return err
 	}
 	if f.picture.File != "" {

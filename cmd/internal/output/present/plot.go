@@ -147,10 +147,12 @@ func (p *plot) draw(ctx context.Context) (chart.Picture, error) {
 			return nil, err
 		}
 	}
-	picture, err := p.drawInsteadOfLongRun(ctx)
-	if picture == nil && err == nil {
-		kind := slices.IndexFunc(PlotKinds, func(kind PlotKind) bool { return kind.Name == p.Kind })
-		picture, err = PlotKinds[kind].draw(p, ctx)
+	// The requested chart comes first, so that a slow curve cannot use up its time.
+	kind := slices.IndexFunc(PlotKinds, func(kind PlotKind) bool { return kind.Name == p.Kind })
+	picture, err := PlotKinds[kind].draw(p, ctx)
+	if curve, curveErr := p.drawInsteadOfLongRun(ctx); curve != nil || curveErr != nil {
+		picture = curve
+		err = curveErr
 	}
 	if err == nil {
 		err = p.addStories(ctx)

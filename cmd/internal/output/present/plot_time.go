@@ -161,7 +161,7 @@ func (p *plot) drawTimeToFailure(ctx context.Context) (chart.Picture, error) {
 }
 
 // drawInsteadOfLongRun draws the availability over time if the chart would show only the steady state of services that
-// end up down for good. Otherwise it returns nil.
+// end up down for good. It returns nil otherwise, or if the curve takes over half of the remaining time.
 func (p *plot) drawInsteadOfLongRun(ctx context.Context) (chart.Picture, error) {
 	lasts := func(v *variant) bool {
 		if p.Kind == ninesKind {
@@ -172,12 +172,17 @@ func (p *plot) drawInsteadOfLongRun(ctx context.Context) (chart.Picture, error) 
 	if p.Kind != ninesKind && p.Kind != downtimeKind || slices.ContainsFunc(p.variants, lasts) {
 		return nil, nil
 	}
+	for _, v := range p.variants {
+		v.Simulation = nil // it belongs to the requested chart
+	}
 	other := *p
 	other.Kind = availabilityKind
 	if err := other.setServices(ctx); err != nil {
 		return nil, err
 	}
-	picture, _ := other.drawAvailability(ctx)
+	half, cancel := analyze.HalfTime(ctx)
+	defer cancel()
+	picture, _ := other.drawAvailability(half)
 	g, isDrawn := picture.(*chart.Curves)
 	if !isDrawn {
 		return nil, ctx.Err()

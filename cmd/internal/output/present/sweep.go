@@ -63,12 +63,12 @@ func NewSweep(m *compiled.Model, params []SweptParam, measures []model.Measure) 
 }
 
 // EvaluateSweep adds the results to a sweep that NewSweep has made for the same params. It returns an error if some
-// values make the model invalid, or if a measure is unknown at every point. If the user has not chosen the measures,
+// values make the model invalid, or if a measure is unknown at every point. Unless isFixed is set, the measures of
 // the table and the chart follow the story.
 //
 // Solved values must match `nines eval` exactly, so EvaluateSweep solves the same targets as that command, even if it
 // shows fewer. The targets share one decision diagram, and a different selection could change the last digits.
-func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *sweeps.Sweep, params []SweptParam, isChosen bool) error {
+func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *sweeps.Sweep, params []SweptParam, isFixed bool) error {
 	q := analyze.Question{Targets: a.Targets, Measures: s.Measures}.LikeEval()
 	points := make([]*analyze.Analyzer, s.Size())
 	err := a.Parallel(ctx, s.Size(), func(ctx context.Context, i int) error {
@@ -141,14 +141,19 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *sweeps.Sweep, pa
 			return err
 		}
 	}
-	if isChosen || a.FaultTree || !summary.MayHaveFocus(a.System) {
+	if isFixed || a.FaultTree || !summary.MayHaveFocus(a.System) {
 		return nil
 	}
-	lifetimes, err := a.Lifetimes(ctx, points, q, s.Subjects.Lead)
-	if err == nil {
-		s.ShowOutages(stories, lifetimes)
+	half, cancel := analyze.HalfTime(ctx)
+	defer cancel()
+	lifetimes, err := a.Lifetimes(half, points, q, s.Subjects.Lead)
+	if analyze.IsLimit(err) || analyze.IsLimit(half.Err()) {
+		lifetimes = nil // the requested measures stay
+	} else if err != nil {
+		return err
 	}
-	return err
+	s.ShowOutages(stories, lifetimes)
+	return nil
 }
 
 // compilePoint compiles the model for one point of a sweep. choice has the index of the value of each param.

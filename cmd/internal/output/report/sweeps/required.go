@@ -21,21 +21,29 @@ type column struct {
 
 // ShowOutages adds the limited measures of outages to the table, and draws the one that is missed. stories has an
 // element for each point. lifetimes has the reliability and the MTTF of the lead at each point, if it ends up down for
-// good, and is otherwise nil. These then replace the requested measures. Call it after the last Add.
+// good, and is otherwise nil. These then replace the requested measures. It adds no column without a value to draw.
+// Call it after the last Add.
 func (s *Sweep) ShowOutages(stories []summary.Story, lifetimes []model.Result) {
 	var limited, own []column
-	for _, v := range summary.Joint(stories).Verdicts {
+	joint := summary.Joint(stories)
+	for _, v := range joint.Verdicts {
 		if summary.FocusOn(v.Requirement).IsSet() {
-			limited = append(limited, column{Measure: v.Requirement.Measure, Over: s.System.Targets[v.Requirement.Target].Over})
+			target := joint.System.Targets[v.Requirement.Target] // each point numbers its own targets
+			limited = append(limited, column{Measure: v.Requirement.Measure, Over: target.Over})
 		}
 	}
-	for _, m := range s.Measures {
-		own = append(own, column{Measure: m})
-	}
+	isDrawable := func(c column) bool { return s.canDraw(c, stories, lifetimes) }
+	limited = lists.Filter(lists.Unique(limited), isDrawable)
 	if lifetimes != nil {
-		own = []column{{Measure: model.Reliability}, {Measure: model.MTTF}}
-	} else if limited == nil {
-		return
+		own = lists.Filter([]column{{Measure: model.Reliability}, {Measure: model.MTTF}}, isDrawable)
+	}
+	if len(own) == 0 {
+		if len(limited) == 0 {
+			return
+		}
+		for _, m := range s.Measures {
+			own = append(own, column{Measure: m})
+		}
 	}
 	hasSLO := slices.ContainsFunc(s.System.Requirements, func(q model.Requirement) bool { return summary.IsSLO(s.System, &q) })
 	missesOnlyOutages := func(story summary.Story) bool { return story.OutageMiss() != nil }
@@ -44,6 +52,28 @@ func (s *Sweep) ShowOutages(stories []summary.Story, lifetimes []model.Result) {
 		all = slices.Concat(limited, own)
 	}
 	s.Columns = lists.UniqueBy(all, func(c column) model.Measure { return c.Measure })
+	s.fillColumns(stories, lifetimes)
+}
+
+// canDraw reports whether a chart of the column c would have a point.
+func (s *Sweep) canDraw(c column, stories []summary.Story, lifetimes []model.Result) bool {
+	trial := *s
+	trial.Points = slices.Clone(s.Points)
+	trial.Columns = []column{c}
+	trial.fillColumns(stories, lifetimes)
+	g := trial.Chart()
+	for _, line := range g.Lines {
+		for _, p := range line.Points {
+			if g.Y.Shows(p.Y) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// fillColumns gives each point the values for s.Columns that its results lack.
+func (s *Sweep) fillColumns(stories []summary.Story, lifetimes []model.Result) {
 	for i, story := range stories {
 		var results []model.Result
 		for _, r := range s.Points[i].Results {
