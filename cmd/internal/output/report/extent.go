@@ -4,7 +4,7 @@ import "nines/model"
 
 // An Extent holds the JSON fields of a fix that say how far its edits reach.
 type Extent struct {
-	Added    int      `json:"added,omitempty" schema:"number"` // if change is two_more, the number of new replicas, which can be more than two
+	Added    int      `json:"added,omitempty" schema:"number"` // if change is two_more or several_more, the number of new replicas
 	Subjects []string `json:"subjects,omitempty"`              // all that the edits change, if subject names only some of it
 	Warnings []string `json:"new_warnings,omitempty"`          // the warnings that the model gets only with the change, in words
 }
@@ -12,4 +12,15 @@ type Extent struct {
 // NewExtent returns the Extent of a fix.
 func NewExtent(fix model.Improvement) Extent {
 	return Extent{Added: fix.Added, Subjects: fix.Names, Warnings: fix.Warnings}
+}
+
+// severalMore replaces model.TwoMore in JSON for any other count, because scripts read two_more as exactly two.
+const severalMore model.Change = "several_more"
+
+// ChangeOf returns the value of the JSON field "change" for a fix.
+func ChangeOf(fix model.Improvement) model.Change {
+	if fix.Change == model.TwoMore && fix.Added != 0 && fix.Added != 2 {
+		return severalMore
+	}
+	return fix.Change
 }

@@ -85,7 +85,7 @@ func newFocus(service string, x *summary.Focused, seed uint64) focus {
 	for _, fix := range x.Improvements {
 		if after := NewMeasureValue(*fix.Value); after.Finite() {
 			f.Fixes = append(f.Fixes, focusFix{
-				Change:      fix.Change,
+				Change:      ChangeOf(fix),
 				Text:        fix.String(),
 				Subject:     fix.Subject.String(),
 				After:       after,

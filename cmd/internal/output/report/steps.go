@@ -26,7 +26,7 @@ func NewSteps(p *model.Plan) []Step {
 	steps := []Step{}
 	for _, s := range p.Steps {
 		steps = append(steps, Step{
-			Change:         s.Change,
+			Change:         ChangeOf(s.Improvement),
 			Text:           s.String(),
 			Subject:        s.Subject.Name,
 			Where:          s.Where,

@@ -387,7 +387,7 @@ func (v TargetView) improvementJSON(fix model.Improvement) improvement {
 		Name:           v.Target.Name,
 		Subject:        fix.Subject.String(),
 		Parts:          fix.Parts,
-		Change:         fix.Change,
+		Change:         report.ChangeOf(fix),
 		Where:          fix.Where,
 		Unavailability: fix.Unavailability,
 		Nines:          report.IfFinite(fix.Nines),
