@@ -107,6 +107,11 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 // addImproved adds the plans for some goals to improved, and stops after one that was interrupted. It leaves out advice
 // that cannot be calculated or is not needed. failover is as in ImproveOptions.
 func (a *Analyzer) addImproved(ctx context.Context, improved *Improved, goals []goal, search improve.Options, failover string) error {
+	if goals[0].isAdvice && goals[0].limits != nil { // It must not cause a timeout.
+		half, cancel := answer.HalfTime(ctx)
+		defer cancel()
+		ctx = half
+	}
 	improved.text.Takeover = goals[0].failoverTime(failover)
 	search.Rater.Evaluate = func(ctx context.Context, q Question) (*answer.Answer, error) {
 		q.Targets = nil // One simulation serves all goals.

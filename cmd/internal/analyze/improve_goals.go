@@ -115,8 +115,11 @@ func (a *Analyzer) goals(ctx context.Context, opts ImproveOptions) ([]goal, erro
 func (a *Analyzer) goalsOnOutages(ctx context.Context, isAdvice bool) (goals []goal) {
 	isLimit := func(q *model.Requirement) bool { return summary.FocusOn(q).IsSet() }
 	requirements := lists.Filter(a.Requirements(), isLimit)
-	if isAdvice { // What this calculates must not change the other plans.
+	if isAdvice { // What this calculates must not change the other plans, or use up their time.
 		a = a.afresh()
+		half, cancel := answer.HalfTime(ctx)
+		defer cancel()
+		ctx = half
 	}
 	verdicts, _ := a.decideQuickly(ctx, answer.StoryVerdicts, requirements) // Without verdicts, there is no goal.
 	verdicts = lists.Filter(verdicts, func(v model.Verdict) bool { return v.Status == model.Fail || !isAdvice })

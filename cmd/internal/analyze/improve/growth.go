@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -13,10 +14,8 @@ import (
 // A fix grows a group to its next useful size. Without repair, that gains far less than a nine, so a plan for a time to
 // failure may need the same fix several times.
 
-const (
-	maxGrowthRounds = 8   // further searches for one plan
-	leastGrowthGain = 0.1 // the share of the loss that a round must remove for the next to be tried
-)
+// maxGrowthRounds limits the further searches for one plan.
+const maxGrowthRounds = 8
 
 // findGrowing is like Find. While the goal is out of reach, it searches again, and lets the group that causes most of the
 // remaining loss grow further. It returns the first plan unless a later one reaches the goal.
@@ -25,9 +24,11 @@ func findGrowing(ctx context.Context, target string, opts Options) (*model.Plan,
 	if err != nil || first.Partial || !isOutOfReach(first) {
 		return first, err
 	}
+	ctx, cancel := answer.HalfTime(ctx) // The first plan must not be lost.
+	defer cancel()
 	opts.repeats = map[model.Pos]int{}
 	plan := first
-	for range maxGrowthRounds {
+	for round := range maxGrowthRounds {
 		group, found := groupToGrow(plan, opts)
 		if !found {
 			break
@@ -44,7 +45,9 @@ func findGrowing(ctx context.Context, target string, opts Options) (*model.Plan,
 			}
 			return next, nil
 		}
-		if !isOutOfReach(next) || next.After.Value > (1-leastGrowthGain)*plan.After.Value {
+		// One round can gain more than the last, if several groups take turns.
+		rounds := 2 * (maxGrowthRounds - 1 - round)
+		if !isOutOfReach(next) || !summary.MayReach(plan.After.Value, next.After.Value, opts.Allowed, rounds) {
 			break
 		}
 		plan = next
@@ -57,7 +60,7 @@ func groupToGrow(plan *model.Plan, opts Options) (group model.Pos, found bool) {
 	largest := 0.0
 	for _, step := range plan.Steps {
 		share := summary.ShareLeftIn(plan, step.Improvement)
-		if share > largest && share >= leastGrowthGain && raisesCount(step.Improvement, opts) {
+		if share > largest && share >= summary.LargeShare && raisesCount(step.Improvement, opts) {
 			largest = share
 			group = step.Subject.Pos
 		}

@@ -67,8 +67,8 @@ func NamesIn(systems ...*model.System) *Names {
 			if w := sys.Nodes[i].Waiting; w != nil && w.Succeeds.Q > 0 {
 				n.mayNotSwitch[model.Unindexed(sys.Nodes[i].Name)] = true
 			}
-			n.addPartners(sys, &sys.Nodes[i])
 		}
+		n.addPartners(sys)
 		for _, t := range sys.Targets {
 			n.AddResult(t.Name, t.Title, nil)
 			n.isSystem[model.Unindexed(t.Name)] = isSystem(t)
@@ -82,16 +82,34 @@ func NamesIn(systems ...*model.System) *Names {
 	return n
 }
 
-// addPartners records the two sides of node, if it is an `else` between two components.
-func (n *Names) addPartners(sys *model.System, node *model.Node) {
-	isComposite := func(child int) bool { return child == model.None || sys.Nodes[child].Kind != model.Leaf }
-	if node.Kind != model.Else || len(node.Children) != 2 || slices.ContainsFunc(node.Children, isComposite) {
-		return
+// addPartners records the two sides of each `else` between two components that nothing else uses.
+func (n *Names) addPartners(sys *model.System) {
+	partAt := func(node int) int {
+		if node == model.None || sys.Nodes[node].Kind != model.Leaf {
+			return model.None
+		}
+		return sys.Nodes[node].Part
 	}
-	first := sys.Parts[sys.Nodes[node.Children[0]].Part].Name
-	second := sys.Parts[sys.Nodes[node.Children[1]].Part].Name
-	n.partnerOf[first] = second
-	n.partnerOf[second] = first
+	uses := map[int]int{} // by part
+	var pairs [][2]int
+	for i := range sys.Nodes {
+		node := &sys.Nodes[i]
+		for _, child := range node.Children {
+			if part := partAt(child); part != model.None {
+				uses[part]++
+			}
+		}
+		if node.Kind == model.Else && len(node.Children) == 2 {
+			pairs = append(pairs, [2]int{partAt(node.Children[0]), partAt(node.Children[1])})
+		}
+	}
+	for _, pair := range pairs {
+		if uses[pair[0]] == 1 && uses[pair[1]] == 1 {
+			first, second := sys.Parts[pair[0]].Name, sys.Parts[pair[1]].Name
+			n.partnerOf[first] = second
+			n.partnerOf[second] = first
+		}
+	}
 }
 
 // SoleReplicas returns the replicas that need no number, because their group has no other of their kind.

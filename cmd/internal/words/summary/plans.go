@@ -46,17 +46,26 @@ func ShareLeftIn(p *model.Plan, step model.Improvement) (share float64) {
 
 // NeedsMoreReplicas reports whether a plan misses its goal only because of the groups to which it adds replicas.
 func NeedsMoreReplicas(p *model.Plan) bool {
-	if p.Reached || p.Breaks != nil || p.Left == nil && p.Goal == nil {
+	if p.Reached || p.Breaks != nil || p.Windows != nil || p.Left == nil && p.Goal == nil {
 		return false
 	}
 	share := 0.0
 	for _, step := range p.Steps {
 		share += ShareLeftIn(p, step.Improvement)
 	}
-	allowed := p.Allowed / p.After.Value
+	before, after := p.Before.Value, p.After.Value
+	allowed := p.Allowed
 	if p.Goal != nil {
 		f := FocusOfPlan(p)
-		allowed = f.Allowed(p.Goal.Requirement) / f.Loss(p.Goal.After).Value
+		before, after = f.Loss(p.Goal.Before).Value, f.Loss(p.Goal.After).Value
+		allowed = f.Allowed(p.Goal.Requirement)
 	}
-	return share > 0 && 1-share < allowed && p.Windows == nil
+	const patience = 5 // further plans
+	return share > 0 && (1-share)*after < allowed && MayReach(before, after, allowed, patience)
+}
+
+// MayReach reports whether a loss would fall to allowed in some more rounds, if each gains as much as that from before to
+// after.
+func MayReach(before, after, allowed float64, rounds int) bool {
+	return after*math.Pow(after/before, float64(rounds)) <= allowed
 }
