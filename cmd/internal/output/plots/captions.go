@@ -250,3 +250,20 @@ func graphColorsText(x *model.Explanation, service string, hasMarks bool) string
 	downtime, _ := x.Find(model.Downtime)
 	return fmt.Sprintf("%s downtime of %s (%s per year).", lead, service, timeText(downtime))
 }
+
+// AsInAlert returns a copy of some values of a service, in which the prediction that the [Alert] quotes replaces another
+// simulation of the same number.
+func AsInAlert(story summary.Story, service string, values []model.Value) []model.Value {
+	values = slices.Clone(values)
+	missed := story.Missed()
+	if len(missed) == 0 || missed[0].Value == nil || story.System.Targets[missed[0].Requirement.Target].Name != service {
+		return values
+	}
+	quoted := *missed[0].Value
+	for i, v := range values {
+		if v.Method == model.Simulated && v.Measure == quoted.Measure && quantity.Same(v.At, quoted.At) {
+			values[i] = quoted
+		}
+	}
+	return values
+}

@@ -273,11 +273,15 @@ func focusComparison(list []Design, names *summary.Names) *chart.Stacks {
 	mixesTimes := len(lists.UniqueBy(list, func(d Design) float64 { return d.Focused.Focus.At })) > 1
 	var bars []comparedBar
 	var values []reading
+	showsAmounts := !slices.ContainsFunc(list, hasOnlyShares)
 	for _, d := range list {
 		x := d.Focused
 		bar := comparedBar{causes: x.Budget, write: func(c summary.Cause) string {
 			t := x.Tabulate([]summary.Cause{c})
-			return cmp.Or(t.Amounts[0], t.Shares[0])
+			if showsAmounts {
+				return t.Amounts[0]
+			}
+			return t.Shares[0]
 		}}
 		bar.Heading = []chart.Phrase{{Text: d.Name, Bold: true}, {Text: focus.Called() + " " + measuredText(x), Bold: true}}
 		if mixesTimes {
@@ -295,12 +299,25 @@ func focusComparison(list []Design, names *summary.Names) *chart.Stacks {
 	}
 	length := summary.Focus{Measure: focus.Measure}.AmountName() // The periods may differ.
 	k = k.WithNote("The bars show " + length + ", so a shorter bar is better.")
+	switch {
+	case !showsAmounts:
+		k = k.WithNote("Each label is the share of a cause in its own bar.")
+	case focus.Measure == model.Outages:
+		k = k.WithNote("The labels are outages per year.")
+	}
 	k.Finding = rangeFinding("The "+focus.Measure.Called(), values)
 	if mixesTimes {
 		k.Head = names.Label(list[0].Focused.Target.Name) + ": causes of failure"
 		k.Finding = "The options cannot be ranked, because their results refer to different times."
 	}
 	return stacked(k, bars, names)
+}
+
+// hasOnlyShares reports whether the amount of some cause in d.Focused is unknown.
+func hasOnlyShares(d Design) bool {
+	return slices.ContainsFunc(d.Focused.Budget, func(c model.Cost) bool {
+		return c.Share > 0 && d.Focused.Tabulate([]summary.Cause{{Entries: []model.Cost{c}}}).Amounts[0] == ""
+	})
 }
 
 // stacked splits the bars by their largest causes. A shorter version leaves out whole services, and then the longest

@@ -106,7 +106,7 @@ func (s *Sweep) Chart() *chart.Curves {
 	for _, l := range lists.UniqueBy(all, func(l series) string { return l.name }) {
 		marks = append(marks, s.requirementMarks(l)...)
 	}
-	g.Finding = s.finding(subject, names.Phrase(subject.name))
+	g.Finding = s.finding(subject, names.Phrase(subject.name)) + undecidedFinding(subject.service.Options)
 	if !twoParams {
 		g.XMarks = s.verticalMarks(all, subject)
 		// The finding on the cheapest option is long enough by itself.
@@ -238,6 +238,9 @@ func (l series) line(marksCheapest bool) chart.Line {
 	line := chart.Line{Name: l.label}
 	for _, step := range l.steps {
 		line.Points = append(line.Points, step.point)
+		if step.Status == model.Undecided {
+			line.Undecided = append(line.Undecided, step.point)
+		}
 		switch {
 		case step.isMissed:
 			line.Missed = append(line.Missed, step.point)

@@ -40,6 +40,20 @@ func (s *Sweep) finding(l series, label string) string {
 	return rangeFinding(label, all)
 }
 
+// undecidedFinding returns a space and a sentence that names the undecided options, or "" if there are none.
+func undecidedFinding(options []summary.Option) string {
+	var names []string
+	for _, o := range options {
+		if o.Status == model.Undecided {
+			names = append(names, o.Name)
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return " The verdict is undecided with " + lists.And(lists.Few(names, maxNames)) + "."
+}
+
 // passingRange returns the first and the last step that meet the SLO. isRange is true if all steps between them meet
 // it, and some other step does not.
 func (l series) passingRange() (first, last int, isRange bool) {

@@ -33,6 +33,9 @@ func sweepOf(relativeError float64, down ...float64) *chart.Curves {
 		if v.Value > allowed {
 			option.Status = model.Fail
 		}
+		if v.Low < allowed && allowed < v.High {
+			option.Status = model.Undecided
+		}
 		service.Options = append(service.Options, option)
 		param.Written = append(param.Written, fmt.Sprint(i+1))
 		param.Places = append(param.Places, float64(i+1))
@@ -79,5 +82,12 @@ func TestSweepIsScaledToItsLines(t *testing.T) {
 	far := sweepOf(0, 1.1, 1)
 	if len(far.Marks) != 0 || !strings.Contains(far.Below, "Above the chart: SLO 99 %") {
 		t.Errorf("a far SLO has the lines %v, and the subtitle %q", far.Marks, far.Below)
+	}
+}
+
+func TestSweepShowsUndecidedPoints(t *testing.T) {
+	g := sweepOf(0.05, 5, 10, 20)
+	if len(g.Lines[0].Undecided) != 1 || !strings.Contains(g.Finding, "undecided") {
+		t.Errorf("got %+v and %q", g.Lines, g.Finding)
 	}
 }

@@ -68,7 +68,11 @@ func OverTime(list []Design, m model.Measure, courses []Course, fixedEnd bool) *
 		how = s.method(g.Lines...)
 	}
 	g.Source = sourceNote(how, list...)
-	g.Finding = courseFinding(m, courses, slos, len(list) > 1)
+	quoted := slices.Clone(courses)
+	for i, c := range courses {
+		quoted[i].Values = AsInAlert(list[c.Design].Story, c.Target.Name, c.Values)
+	}
+	g.Finding = courseFinding(m, quoted, slos, len(list) > 1)
 	if m == model.Reliability {
 		g.Head = chartTitle(service, "reliability over time")
 		g.Below = survivalSubtitle
