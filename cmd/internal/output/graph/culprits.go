@@ -14,6 +14,8 @@ type Blame struct {
 	Failing  float64  // the share of its requests that fail after all failovers; 0 if no more fail than usual
 	Culprits []string // phrases for the deepest dependencies that fail, apart from the parts in Down
 	Delay    float64  // the seconds until the failures have their full effect, because the service tolerates them
+
+	FailoverMayFail bool // a hard dependency fails over, and that does not always work
 }
 
 // findBlames fills the Blames of the graph.
@@ -27,6 +29,7 @@ func (b *builder) findBlames() {
 		}
 		blame.Culprits = lists.Filter(blame.Culprits, func(name string) bool { return name != b.labels.Phrase(t.Name) })
 		blame.Failing = 1 - b.answered(v)
+		blame.FailoverMayFail = b.failoverMayFail(t.Node)
 		b.graph.Blames = append(b.graph.Blames, blame)
 	}
 }

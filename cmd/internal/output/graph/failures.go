@@ -81,6 +81,25 @@ func (b *builder) findFailovers() {
 	}
 }
 
+// failoverMayFail reports whether a hard dependency of a model node promotes a spare, and the switch or the start of that
+// spare can fail.
+func (b *builder) failoverMayFail(root int) bool {
+	for node, isNeeded := range b.System.Hard().Below(root) {
+		if !isNeeded {
+			continue
+		}
+		standby := b.System.Original(node)
+		for _, member := range b.promoted[standby] {
+			spare := &b.nodes[member]
+			mayNotStart := spare.Kind == model.Leaf && b.System.Parts[spare.Part].Start() != model.None
+			if w := b.nodes[standby].Waiting; mayNotStart || w != nil && w.Succeeds.Q > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // canBeActive reports whether a member of a standby works well enough that the standby does not leave it.
 func (b *builder) canBeActive(member int) bool {
 	now, _ := b.withFailures.Shares(member)

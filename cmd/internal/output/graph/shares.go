@@ -19,7 +19,7 @@ const (
 	minShare  = 0.01 // the smallest share that is worth mentioning
 )
 
-// maxMarked is the most boxes that are marked as the largest causes.
+// maxMarked is the most boxes that are marked as the largest causes by their own share.
 const maxMarked = 4
 
 func (b *builder) isSimulated() bool { return slices.ContainsFunc(b.causes, model.Cost.Simulated) }
@@ -231,9 +231,13 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 		}
 	}
 	threshold := b.markedFrom(slices.Concat(boxes, g.Nodes))
+	totals := b.totalsOfCopies(g)
+	smallestTotal := 1.0 // of the added boxes that sum up several copies
 	for _, box := range boxes {
 		if box.Share < threshold || !add(box) {
 			rest = append(rest, box)
+		} else if len(box.inAllCopies) > 1 {
+			smallestTotal = min(smallestTotal, box.Share)
 		}
 	}
 	smallestShown := minMarked // Every larger share is shown too.
@@ -245,15 +249,19 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 	children := g.Inside()
 	for i := range g.Nodes {
 		n := &g.Nodes[i]
-		if n.Share < smallestShown {
+		isLargeTogether := n.Share < threshold && float32(totals[i]) > float32(smallestTotal)
+		if n.Share < smallestShown && !isLargeTogether {
 			continue
 		}
-		n.Marked = n.Share >= threshold
+		n.Marked = n.Share >= threshold || isLargeTogether
 		n.shareLine = "causes " + b.shareText(n.Share)
 		if children[i] != nil { // without the shares of its contents
 			n.shareLine = "itself " + n.shareLine
 		}
 		n.Lines = append(slices.Clip(n.Lines), n.shareLine)
+		if isLargeTogether {
+			n.Lines = append(n.Lines, "all copies: "+b.shareText(totals[i]))
+		}
 		if n.Marked {
 			n.findings = append(slices.Clip(n.findings), b.shareText(n.Share))
 		}
@@ -270,6 +278,26 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 		}
 	}
 	return rest
+}
+
+// totalsOfCopies returns the share that each box of g has together with its copies. It leaves out the
+// boxes whose own share is not worth mentioning.
+func (b *builder) totalsOfCopies(g *Graph) map[int]float64 {
+	declaration := func(i int) string { return model.Unindexed(g.Nodes[i].ID) }
+	totals := map[int]float64{}
+	for _, copies := range lists.Group(lists.Indexes(len(g.Nodes)), declaration) {
+		var events []event
+		for _, i := range copies {
+			events = append(events, g.Nodes[i].events...)
+		}
+		total := b.shareOf(lists.Unique(events))
+		for _, i := range copies {
+			if g.Nodes[i].Share >= minShare {
+				totals[i] = total
+			}
+		}
+	}
+	return totals
 }
 
 // mainKind returns the kind of cause, such as "bad deploys", that makes up most of the share of a box, or "".

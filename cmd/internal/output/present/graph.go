@@ -64,6 +64,12 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 	if err != nil {
 		return nil, chart.Caption{}, err
 	}
+	if subject.Mission > 0 {
+		subject.Results = slices.Clone(subject.Results)
+		for i, r := range subject.Results {
+			subject.Results[i].Values = plots.AsInAlert(story, r.Target.Name, r.Values)
+		}
+	}
 	var g *graph.Graph
 	switch opts.View {
 	case DomainsView:

@@ -63,6 +63,20 @@ func worstFirst(impacts []model.Verdict, blames []graph.Blame) []int {
 
 // consequence returns the words before and after the name of a service that say what a failure does to it.
 func consequence(sys *model.System, v model.Verdict, blame graph.Blame) (before, after string) {
+	before, after = bestConsequence(v, blame)
+	mayFail := func(n model.Node) bool {
+		return n.Name == v.Failover.Name && n.Waiting != nil && n.Waiting.Succeeds.Q > 0
+	}
+	isTimed := v.Failover != nil && v.Failover.Time > 0
+	couldBeWorse := blame.Failing < 1 && (v.Failover == nil || isTimed || blame.Failing > 0)
+	if couldBeWorse && (blame.FailoverMayFail || isTimed && slices.ContainsFunc(sys.Nodes, mayFail)) {
+		after += " if the failover works"
+	}
+	return before, after
+}
+
+// bestConsequence is like consequence, but assumes that every failover works.
+func bestConsequence(v model.Verdict, blame graph.Blame) (before, after string) {
 	if blame.Delay > 0 && quantity.Finite(blame.Delay) {
 		after = " after " + quantity.Period(blame.Delay)
 	}
@@ -89,12 +103,6 @@ func consequence(sys *model.System, v model.Verdict, blame graph.Blame) (before,
 	}
 	if v.Failover.Time > 0 {
 		after = " for about " + summary.RoundDuration(v.Failover.Time)
-		mayFail := func(n model.Node) bool {
-			return n.Name == v.Failover.Name && n.Waiting != nil && n.Waiting.Succeeds.Q > 0
-		}
-		if slices.ContainsFunc(sys.Nodes, mayFail) {
-			after += " if the failover works"
-		}
 		return before, after
 	}
 	return before, ""

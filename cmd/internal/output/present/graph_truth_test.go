@@ -41,14 +41,16 @@ func TestVictimsOfZone(t *testing.T) {
 
 func TestTitleOfBlastRadius(t *testing.T) {
 	for clause, want := range map[string]string{
-		"needs a, b":                                  "stops s, because of a",
-		"needs a hits 11%, b":                         "fails 11 % of the requests to s, because of a",
-		"needs b  needs a tolerates 2h":               "stops s after 2 h, because of a",
-		"needs a hits 10%, b  needs a tolerates 2h":   "stops s after 2 h, because of a",
-		"needs b  optional a  errors 1%  up at 90%":   "leaves s up",
-		"needs a or b":                                "leaves s up",
-		"needs b  optional a":                         "leaves s up",
-		"needs g standby g { a, b switch fixed(5m) }": "interrupts s for about 5 min",
+		"needs a, b":                                         "stops s, because of a",
+		"needs a hits 11%, b":                                "fails 11 % of the requests to s, because of a",
+		"needs b  needs a tolerates 2h":                      "stops s after 2 h, because of a",
+		"needs a hits 10%, b  needs a tolerates 2h":          "stops s after 2 h, because of a",
+		"needs b  optional a  errors 1%  up at 90%":          "leaves s up",
+		"needs g standby g { a, b succeeds 50% }":            "leaves s up if the failover works",
+		"optional g needs b standby g { a, b succeeds 50% }": "leaves s up",
+		"needs a or b":                                       "leaves s up",
+		"needs b  optional a":                                "leaves s up",
+		"needs g standby g { a, b switch fixed(5m) }":        "interrupts s for about 5 min",
 	} {
 		p := newPlotted(t, `domain z { fails every 1y repair 9h }
 			component a in z { fails every 9d repair 1h }
@@ -155,5 +157,25 @@ func TestSharedDependencyIsInSeries(t *testing.T) {
 				t.Errorf("%s beside %s: covered is %t for %s %q", east, west, isCovered, box.Name, box.Lines)
 			}
 		}
+	}
+}
+
+// Copies in separate boxes compete by their total with a box that sums up copies.
+func TestCopiesAreMarkedByTheirTotal(t *testing.T) {
+	p := newPlotted(t, `model "Tickets"
+		component cdn "CDN" { availability 99.995% repair 15m }
+		component pod { fails every 20d repair 3m }
+		component pg { fails every 150d repair 50m }
+		domain region[2] {
+			fails every 2y repair 5h
+			domain zone[2] { fails every 2y repair 2h }
+			standby db { pg x 2 in zone detect 30s switch 1m }
+			service api { runs 2 of pod x 3 in zone  needs db }
+		}
+		standby site { region.api detect 2m switch 15m }
+		service s { needs cdn, site  deploys 1/w bad 2% detect 5m rollback 10m }`, "s")
+	g, _ := p.diagram(t.Context(), DependsView)
+	if db := p.box(g, "region[1].db"); !db.Marked || !strings.Contains(fmt.Sprint(db.Lines), "all copies") {
+		t.Errorf("got %+v", db)
 	}
 }
