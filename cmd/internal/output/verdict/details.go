@@ -180,6 +180,23 @@ func (w *Writer) derivedNumber(convert conversion) string {
 	return w.derivedText(plainNumber, convert)
 }
 
+// withSupportedDigits rounds the number that begins text to the first digit of its error, but keeps at least one digit.
+func withSupportedDigits(text string, relativeError float64) string {
+	number, _, _ := strings.Cut(text, " ")
+	x, err := strconv.ParseFloat(number, 64)
+	if err != nil || !(x*relativeError > 0) {
+		return text
+	}
+	place := math.Floor(math.Log10(x * min(relativeError, 1)))
+	step := math.Pow(10, place)
+	digits := int(math.Floor(math.Log10(x))-place) + 1
+	rounded := quantity.Significant(math.Round(x/step)*step, digits)
+	if len(rounded) > len(number) {
+		return text
+	}
+	return rounded + text[len(number):]
+}
+
 // derivedText applies convert to the verdict's value, and formats the absolute result as a value of the measure
 // formatAs. The text is marked as approximate unless the verdict's value is exact.
 func (w *Writer) derivedText(formatAs model.Measure, convert conversion) string {
@@ -188,8 +205,13 @@ func (w *Writer) derivedText(formatAs model.Measure, convert conversion) string 
 	switch {
 	case x.Method == model.Exact:
 		return w.formatValue(amount)
-	case x.Method == model.Simulated || !x.Bounded:
+	case !x.Bounded:
 		return "about " + w.formatValue(amount)
+	case x.Method == model.Simulated:
+		center := convert(x.Value, x.Complement.Value)
+		below := math.Abs(convert(x.Low, x.Complement.High) - center)
+		above := math.Abs(convert(x.High, x.Complement.Low) - center)
+		return "about " + withSupportedDigits(w.formatValue(amount), min(below, above)/amount.Value)
 	}
 	// The lower bound of a value goes with the upper bound of its complement. The conversion may reverse their order.
 	low := math.Abs(convert(x.Low, x.Complement.High))

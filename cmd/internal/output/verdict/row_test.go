@@ -40,3 +40,11 @@ func TestRow(t *testing.T) {
 		t.Errorf("got %q, want %q", tally, want)
 	}
 }
+
+func TestSupportedDigits(t *testing.T) {
+	for relativeError, want := range map[float64]string{0: "11.8 h", 0.001: "11.8 h", 0.2: "12 h", 0.99: "10 h", 30: "10 h"} {
+		if got := withSupportedDigits("11.8 h", relativeError); got != want {
+			t.Errorf("an error of %g gives %q, want %q", relativeError, got, want)
+		}
+	}
+}
