@@ -53,3 +53,13 @@ func TestLinksHaveTargets(t *testing.T) {
 		}
 	}
 }
+
+func TestAppendixAgreesWithSummary(t *testing.T) {
+	if !needsSteadyState(model.Availability) || needsSteadyState(model.Reliability) || needsSteadyState(model.MTTF) {
+		t.Error("a service that ends up down must keep its reliability and MTTF, but not its availability")
+	}
+	failover := model.Single{Event: model.Event{Name: "power", Cause: "takeover", Probability: 0.02}}
+	if otherSingleFailures(&model.Explanation{Singles: []model.Single{failover}}) == nil {
+		t.Error("a failover among the single failures is not explained")
+	}
+}

@@ -285,6 +285,7 @@ func (v *pageData) appendix() []block {
 		if blocks := tableBlocks(t.JointCutSets()); len(blocks) > 0 {
 			cutSets = append(cutSets, block{Head: report.NameWithTitle(t.Target)})
 			cutSets = append(cutSets, blocks...)
+			cutSets = append(cutSets, otherSingleFailures(t.Explanation)...)
 		}
 	}
 	if len(cutSets) > 0 {
@@ -303,6 +304,16 @@ func (v *pageData) appendix() []block {
 	)
 }
 
+// otherSingleFailures explains why x has more cut sets of one failure than single points of failure, if it does.
+func otherSingleFailures(x *model.Explanation) []block {
+	others := len(summary.PossibleSingles(x)) - len(summary.SinglePoints(x))
+	if others == 0 {
+		return nil
+	}
+	subject := quantity.Plural(others, "1 single failure concerns", "%d single failures concern")
+	return []block{{Text: []string{subject + " a failover, detection or recovery, which does not count as a single point of failure."}}}
+}
+
 // solverDetails gives the method behind each value of the explained services, and the notes about the solver.
 func (v *pageData) solverDetails() []block {
 	text := []string{"Results: " + strings.Join(headerPhrases(v.Answer), " · ")}
@@ -314,8 +325,9 @@ func (v *pageData) solverDetails() []block {
 		r := v.resultOf(&v.explained.Explanations[i])
 		t.Rows = append(t.Rows, []string{r.Label()}) // a row with one cell is a subheading
 		measures := r.ShownMeasures()
+		endsDown := v.Answer.Unrepaired && !v.Answer.FaultTree && r.Measures[model.Unavailability].Value == 1
 		for _, value := range measures.Values() {
-			if !quantity.Finite(value.Value) {
+			if !quantity.Finite(value.Value) || endsDown && needsSteadyState(value.Measure) {
 				continue
 			}
 			shown := quantity.Full.Shown(value)
@@ -328,6 +340,12 @@ func (v *pageData) solverDetails() []block {
 	}
 	_, notes := v.notes()
 	return append([]block{{Text: text, Notes: notes}}, tableBlocks(t)...)
+}
+
+// needsSteadyState reports whether m says nothing about a service that ends up down for good.
+func needsSteadyState(m model.Measure) bool {
+	table, _ := m.Column()
+	return table != model.Costs && m != model.MTTF && !m.TakesTime() && !m.OfData()
 }
 
 // omittedCode is the code of a note about something that the page leaves out.
