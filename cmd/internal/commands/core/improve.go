@@ -155,6 +155,7 @@ func improve(p *cli.Program, files []string, f *improveFlags) error {
 	}
 	r := present.Improved(a, improved)
 	r.Complete = f.all
+	r.IsDrawn = f.picture.File != ""
 	r.HasFailoverTime = f.failoverTime.Text != ""
 	r.Diagnostics = append(r.Diagnostics, a.Caveats(p.Ctx)...)
 	if f.keep == nil && !r.HasFailoverTime && f.write == "" { // The fixes of check know none of these.

@@ -37,11 +37,16 @@ func Importance(list []Design, measure string, valueIn func(*model.Importance) f
 	const maxRows = 12
 	names := namesIn(list...)
 	var g chart.Table
-	g.Head = names.Label(list[0].Explanation.Target.Name) + ": most important components"
+	noun := "most important component"
+	if list[0].Focused != nil { // The failure that starts an outage need not be the one to fix.
+		noun = "likeliest trigger"
+	}
+	g.Head = names.Label(list[0].Explanation.Target.Name) + ": " + noun + "s"
 	g.Below = importanceSubtitles[measure]
 	g.Source = longRunSource(list...)
 	if x := list[0].Focused; x != nil {
-		g.Below = "Each component's share in the causes of " + x.Focus.Noun() + "."
+		g.Below = "Each component's share in the causes of " + x.Focus.Noun() + ". " +
+			"In a redundant group, the last member to fail is the trigger."
 		g.Source = focusCaption(names, list...).Source
 	}
 	scale, unit := 100.0, " %"
@@ -106,7 +111,7 @@ func Importance(list []Design, measure string, valueIn func(*model.Importance) f
 	if simulated != nil && list[0].Focused == nil {
 		g.Source = sourceNote(accuracyOf(simulated), list...)
 	}
-	switch g.Finding = rankingFinding("most important component", first); {
+	switch g.Finding = rankingFinding(noun, first); {
 	case infinite != nil:
 		g.Finding = "The importance of " + lists.And(lists.Few(lists.Unique(infinite), maxNames)) + " is infinite, and has no bar."
 	case len(list) > 1 && first != nil:

@@ -186,9 +186,9 @@ func OptionsFinding(options []Option, service string) string {
 		return fmt.Sprintf("%s is known to meet its %s with %d of %d options, and to fall short with %d.",
 			service, goal, len(met), len(options), len(missed))
 	case len(met) <= min(maxNames, len(missed)):
-		return service + " meets its " + goal + " only with " + lists.Or(met) + "."
+		return service + " meets its " + goal + " only with " + lists.Or(met) + ", of the options tried."
 	case len(missed) <= maxNames:
-		return service + " misses its " + goal + " only with " + lists.Or(missed) + "."
+		return service + " misses its " + goal + " only with " + lists.Or(missed) + ", of the options tried."
 	}
 	return fmt.Sprintf("%s meets its %s with %d of %d options.", service, goal, len(met), len(options))
 }

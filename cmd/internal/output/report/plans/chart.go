@@ -22,7 +22,9 @@ func (r *Improved) Chart(p *model.Plan) *chart.Table {
 		}
 	}
 	words.Assumed = explained.AdviceAssumptions(changes, explained.NoFlagHint)
-	if p.Reached && !p.Priced { // The chart has a column for the prices.
+	if p.Reached && p.Priced { // The chart has a column for the prices.
+		words.Assumed = append(words.Assumed, priceCaveats(p)...)
+	} else if p.Reached {
 		words.Assumed = append(words.Assumed, r.searchRemarks(p)...)
 	}
 	g := plots.Plan(plots.Design{Source: r.Phrases(), System: r.System}, p, words)

@@ -24,6 +24,7 @@ type Improved struct {
 	Written string       // the file to which the changed model was written; "" for none
 
 	HasFailoverTime bool // the user has set the failover time of an added replica
+	IsDrawn         bool // the user has asked for a chart
 
 	misses []*report.Requirement // those that no plan aims for, if they have a fix
 }
@@ -215,6 +216,8 @@ func (r *Improved) nextStep() string {
 	switch written := summary.ShellFile(safe.Text(r.Written)); {
 	case changing == 0 && slices.ContainsFunc(r.Further, isUsefulAdvice):
 		return "make the advised changes at the lines shown, and run nines check."
+	case r.Written != "" && isAboutOutages && r.IsDrawn:
+		return "nines check " + written + " confirms the plan."
 	case r.Written != "" && isAboutOutages:
 		return "nines check " + written + " confirms the plan. To draw it, add --plot plan.svg to this command."
 	case r.Written != "":

@@ -270,6 +270,14 @@ func (r *Improved) prices(p *model.Plan) (sentences []string) {
 		}
 		sentences = append(sentences, text)
 	}
+	return append(sentences, priceCaveats(p)...)
+}
+
+// priceCaveats returns the sentences that say why the goal of a plan with prices may be had for less.
+func priceCaveats(p *model.Plan) (sentences []string) {
+	if slices.ContainsFunc(p.Steps, func(s model.Step) bool { return s.Cost > 0 && !s.Needed }) {
+		sentences = append(sentences, "The plan prefers purchases. Changes without a price may reach the target too.")
+	}
 	if !p.Proven {
 		sentences = append(sentences, "The search was not exhaustive, so a cheaper plan may exist.")
 	}
