@@ -231,19 +231,20 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 		}
 	}
 	threshold := b.markedFrom(slices.Concat(boxes, g.Nodes))
-	totals := b.totalsOfCopies(g)
-	smallestTotal := 1.0 // of the added boxes that sum up several copies
 	for _, box := range boxes {
 		if box.Share < threshold || !add(box) {
 			rest = append(rest, box)
-		} else if len(box.inAllCopies) > 1 {
-			smallestTotal = min(smallestTotal, box.Share)
 		}
 	}
+	totals := b.totalsOfCopies(g)
+	smallestTotal := 1.0 // among the boxes that are marked by their own share
 	smallestShown := minMarked // Every larger share is shown too.
 	for i, n := range g.Nodes {
 		if jointShares[i] >= minMarked && n.Share >= minShare {
 			smallestShown = min(smallestShown, n.Share)
+		}
+		if n.Share >= threshold {
+			smallestTotal = min(smallestTotal, max(n.Share, totals[i]))
 		}
 	}
 	children := g.Inside()

@@ -31,6 +31,13 @@ type ranked struct {
 	value  model.Value // in percent, if it is a share
 }
 
+func sumOf(copies []ranked) (sum float64) {
+	for _, r := range copies {
+		sum += r.value.Value
+	}
+	return sum
+}
+
 // Importance ranks the components in the Explanation of each design by the named measure, which valueIn reads. Copies
 // with the same importance share a row. Values that are unknown or possibly not positive are left out.
 func Importance(list []Design, measure string, valueIn func(*model.Importance) float64) *chart.Table {
@@ -39,7 +46,7 @@ func Importance(list []Design, measure string, valueIn func(*model.Importance) f
 	var g chart.Table
 	noun := "most important component"
 	if list[0].Focused != nil { // The failure that starts an outage need not be the one to fix.
-		noun = "likeliest trigger"
+		noun = "likeliest single trigger"
 	}
 	g.Head = names.Label(list[0].Explanation.Target.Name) + ": " + noun + "s"
 	g.Below = importanceSubtitles[measure]
@@ -101,10 +108,13 @@ func Importance(list []Design, measure string, valueIn func(*model.Importance) f
 				bar.Tone = chart.Primary
 				g.Tones = singlePointTones
 			}
-			row.Bars = append(row.Bars, bar)
 			if r.design == 0 {
 				first = append(first, reading{Option: row.Name, Value: bar.To, Text: bar.Text})
 			}
+			if len(list) == 1 && list[0].Focused != nil && len(copies) > 1 { // These shares add up.
+				bar.Text += " (together about " + summary.WholePercent(sumOf(copies)/scale) + ")"
+			}
+			row.Bars = append(row.Bars, bar)
 		}
 		g.Rows = append(g.Rows, row)
 	}
