@@ -13,6 +13,9 @@ import (
 // Chart shows how the downtime falls with each step of a plan.
 func (r *Improved) Chart(p *model.Plan) *chart.Table {
 	words := plots.PlanWords{Outcome: r.outcome(p)}
+	if p.SkippedVendors != nil && !summary.PlanNeedsProvider(p) { // One would shorten the plan.
+		words.Outcome += " without another provider"
+	}
 	var changes []model.Improvement
 	for _, s := range p.Steps {
 		changes = append(changes, s.Improvement)
