@@ -104,8 +104,8 @@ type comparison struct {
 // String returns a clause such as "the downtime of `shop` is 5 min per year, not 1 h".
 func (c *comparison) String() string {
 	subject := "`" + c.target.Name + "`"
-	if service, length, isView := strings.Cut(c.target.Name, " over "); isView && c.target.Over > 0 {
-		subject = "`" + service + "` in outages over " + length
+	if name := model.ParseName(c.target.Name); name.Window != "" {
+		subject = "`" + name.Declared + "` in outages over " + name.Window
 	}
 	return fmt.Sprintf("the downtime of %s is %s per year, not %s",
 		subject, downtimeText(c.changed, c.changedTarget), downtimeText(c.written, c.target))

@@ -65,8 +65,8 @@ func ImproveCommand(p *cli.Program) *cobra.Command {
 		Short: "Find the changes that reach a target or meet a requirement",
 		Long: `improve looks for a short list of changes that reach an availability target.
 It tries settings such as a canary or a faster failover, more replicas and
-zones, and the model's own scenarios. It adds a second provider only if those are
-not enough. A plan must not break a requirement that is met today.
+zones, and the model's own scenarios. It adds a second provider only if those
+are not enough. A plan must not break a requirement that is met today.
 
 Softening a dependency changes what your product does, so a plan does that only
 where you allow it. --soften NAME lets it make the dependency optional.

@@ -54,6 +54,9 @@ func (x *Focused) Measured() (model.Value, bool) {
 func (x *Focused) Beside(downtime *model.Explanation) *Focused {
 	joined := *x
 	joined.Singles = downtime.Singles
+	if isDownForGood := downtime.At == 0 && quantity.Same(downtime.Down, 1); isDownForGood {
+		joined.Singles = WithoutSteadyState(downtime, nil).Singles
+	}
 	joined.Cuts = downtime.Cuts
 	joined.Losses = downtime.Losses
 	return &joined

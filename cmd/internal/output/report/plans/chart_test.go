@@ -24,3 +24,19 @@ func TestChartQualifiesPartialSearch(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestChartNamesWhatThePlanAvoids(t *testing.T) {
+	r := unreached()
+	p := &r.Plans[0]
+	p.Reached = true
+	p.Steps = make([]model.Step, 2)
+	p.SkippedVendors = []string{"cdn"}
+	if got := r.Chart(p).Head; !strings.HasSuffix(got, "without another provider") {
+		t.Errorf("got %q", got)
+	}
+	p.Priced = true
+	p.Steps[0].Cost = 100
+	if got := r.Chart(p).Below; !strings.Contains(got, "prefers purchases") {
+		t.Errorf("got %q", got)
+	}
+}
