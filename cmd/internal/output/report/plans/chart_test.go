@@ -40,3 +40,17 @@ func TestChartNamesWhatThePlanAvoids(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestChartExplainsStepBeyondTheLimit(t *testing.T) {
+	r := unreached()
+	p := &r.Plans[0]
+	p.Reached = true
+	p.After.Method = model.Approximate
+	p.Steps = make([]model.Step, 2)
+	for factor, want := range map[float64]string{0.99: "takes at most 2 changes", 1.5: "takes 2 changes"} {
+		p.Steps[0].Unavailability = factor * p.Allowed
+		if got := r.Chart(p).Head; !strings.HasSuffix(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

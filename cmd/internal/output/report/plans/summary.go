@@ -194,6 +194,8 @@ func (r *Improved) searchRemarks(p *model.Plan) []string {
 			return []string{"Without changes, the result is too close to the limit to tell whether it meets the requirement."}
 		case len(p.Steps) > 0 && judge.MayBeMetAlready(p):
 			return []string{"Without changes, the downtime is too close to the budget to tell whether it meets the target."}
+		case lastStepOnlyConfirms(p):
+			return []string{"Without the last change, the result is too close to the limit to call."}
 		case len(p.Steps) > 2 && !p.Proven: // Every search tries the best change alone.
 			return []string{"The search was not exhaustive, so fewer changes may be enough."}
 		}
@@ -208,6 +210,19 @@ func (r *Improved) searchRemarks(p *model.Plan) []string {
 		return []string{"Some changes were not calculated, or only roughly, so a plan may still exist."}
 	}
 	return nil
+}
+
+// lastStepOnlyConfirms reports whether the error of an estimate leaves open that a plan reaches its goal a step earlier.
+func lastStepOnlyConfirms(p *model.Plan) bool {
+	if !p.Reached || len(p.Steps) < 2 || p.Windows != nil || !isRoughPlan(p) {
+		return false
+	}
+	earlier := p.Steps[len(p.Steps)-2]
+	if p.Goal == nil {
+		return earlier.Unavailability <= p.Allowed
+	}
+	f := summary.FocusOfPlan(p)
+	return f.Loss(*earlier.Value).Bounds().Low <= f.Allowed(p.Goal.Requirement)
 }
 
 // outcome returns a phrase that says whether the goal of a plan can be reached, as in "reaching 99.9 % takes 2
@@ -233,9 +248,12 @@ func (r *Improved) outcome(p *model.Plan) string {
 	return goal + " is out of reach with the changes tried"
 }
 
-// effortText says what the steps of a plan take, as in "2 changes and 300 USD more per month" or "at least 3 changes".
+// effortText says what the steps of a plan take, as in "2 changes and 300 USD more per month" or "at most 3 changes".
 func (r *Improved) effortText(p *model.Plan) string {
 	changes := quantity.Plural(len(p.Steps), "1 change", "%d changes")
+	if lastStepOnlyConfirms(p) {
+		changes = "at most " + changes
+	}
 	switch {
 	case p.Priced && p.Cost > 0:
 		return changes + " and " + r.Money(p.Cost) + " more per month"
