@@ -48,3 +48,16 @@ func TestSupportedDigits(t *testing.T) {
 		}
 	}
 }
+
+func TestIntervalKeepsItsSide(t *testing.T) {
+	x := model.Value{Measure: model.Reliability, Method: model.Simulated, Value: 0.833, Low: 0.761, High: 0.892}
+	x.Complement = model.Estimate{Value: 0.167, Low: 0.108, High: 0.239}
+	for limit, want := range map[float64]bool{0.88: false, 0.9: true, 0.91: false} {
+		if got := seemsToStraddle(x, model.Value{Value: limit}); got != want {
+			t.Errorf("a limit of %g gives %v", limit, got)
+		}
+	}
+	if got := boundsText(x); got != "76.1 % – 89.2 %" {
+		t.Errorf("got %q", got)
+	}
+}
