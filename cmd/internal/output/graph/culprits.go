@@ -16,6 +16,8 @@ type Blame struct {
 	Delay    float64  // the seconds until the failures have their full effect, because the service tolerates them
 
 	FailoverMayFail bool // a hard dependency fails over, and that does not always work
+
+	Failovers []string // the names of the hard dependencies that take time to fail over
 }
 
 // findBlames fills the Blames of the graph.
@@ -30,6 +32,7 @@ func (b *builder) findBlames() {
 		blame.Culprits = lists.Filter(blame.Culprits, func(name string) bool { return name != b.labels.Phrase(t.Name) })
 		blame.Failing = 1 - b.answered(v)
 		blame.FailoverMayFail = b.failoverMayFail(t.Node)
+		blame.Failovers = b.slowFailovers(t.Node)
 		b.graph.Blames = append(b.graph.Blames, blame)
 	}
 }

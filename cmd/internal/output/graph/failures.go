@@ -100,6 +100,20 @@ func (b *builder) failoverMayFail(root int) bool {
 	return false
 }
 
+// slowFailovers returns the names of the hard dependencies of a model node that promote a spare, and take time to do so.
+func (b *builder) slowFailovers(root int) (names []string) {
+	for node, isNeeded := range b.System.Hard().Below(root) {
+		standby := b.System.Original(node)
+		if !isNeeded || b.promoted[standby] == nil {
+			continue
+		}
+		if n := &b.nodes[standby]; n.Name != "" && summary.FailsOverSlowly(n) {
+			names = append(names, n.Name)
+		}
+	}
+	return lists.Unique(names)
+}
+
 // canBeActive reports whether a member of a standby works well enough that the standby does not leave it.
 func (b *builder) canBeActive(member int) bool {
 	now, _ := b.withFailures.Shares(member)
@@ -157,7 +171,9 @@ func (b *builder) markInterruptions() {
 	var waiting []int
 	for _, v := range b.Impacts {
 		if v.Failover != nil && v.Failover.Certain {
-			waiting = append(waiting, holdersIn(g)[v.Failover.Name]...)
+			for _, name := range append(b.slowFailovers(b.System.Targets[v.Requirement.Target].Node), v.Failover.Name) {
+				waiting = append(waiting, holdersIn(g)[name]...)
+			}
 		}
 	}
 	for k := 0; k < len(waiting); k++ {

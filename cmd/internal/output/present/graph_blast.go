@@ -103,6 +103,9 @@ func bestConsequence(v model.Verdict, blame graph.Blame) (before, after string) 
 	}
 	if v.Failover.Time > 0 {
 		after = " for about " + summary.RoundDuration(v.Failover.Time)
+		if len(blame.Failovers) > 1 { // The slowest of several varying times exceeds each mean.
+			after += " or more"
+		}
 		return before, after
 	}
 	return before, ""
@@ -194,6 +197,13 @@ func blastCaption(a *analyze.Analyzer, impacts []model.Verdict, blames []graph.B
 			subject = "Each of " + subject
 		}
 		k = k.WithNote(subject + " " + wait(alike[0]) + ".")
+	}
+	if len(waiting) > 0 && len(blames[waiting[0]].Failovers) > 1 {
+		var groups []string
+		for _, name := range blames[waiting[0]].Failovers {
+			groups = append(groups, labels.Phrase(name))
+		}
+		k = k.WithNote("Since " + list(groups) + " each fail over, it can take longer.")
 	}
 	if len(waiting) > 0 {
 		k = k.WithNote("The diagram shows the state after that.")

@@ -323,6 +323,13 @@ func (x *Focused) Shown() []Shown {
 	return shown
 }
 
+// FailsOverSlowly reports whether n is a standby or quorum whose failover takes time.
+func FailsOverSlowly(n *model.Node) bool {
+	takesTime := func(d interface{ Mean() float64 }) bool { return d != nil && d.Mean() > 0 }
+	w := n.Waiting
+	return takesTime(n.Elect) || w != nil && !n.IsRoute() && (takesTime(w.Detect) || takesTime(w.Switch))
+}
+
 // FailoverReason returns a clause that says why no replica prevents the outages that a cause starts, if it is a member
 // of a standby or quorum whose failover takes time. Otherwise it returns "". sys may be nil.
 func FailoverReason(sys *model.System, cause model.Cost) string {
@@ -330,11 +337,8 @@ func FailoverReason(sys *model.System, cause model.Cost) string {
 	if part == nil {
 		return ""
 	}
-	takesTime := func(d interface{ Mean() float64 }) bool { return d != nil && d.Mean() > 0 }
 	for _, n := range sys.Nodes {
-		w := n.Waiting
-		isSlow := takesTime(n.Elect) || w != nil && !n.IsRoute() && (takesTime(w.Detect) || takesTime(w.Switch))
-		if isSlow && n.Name == part.Group {
+		if FailsOverSlowly(&n) && n.Name == part.Group {
 			return "each failover of " + NamesIn(sys).Phrase(n.Name) + " counts as an outage, unless its callers ride it out with `tolerates`"
 		}
 	}
