@@ -237,7 +237,7 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 		}
 	}
 	totals := b.totalsOfCopies(g)
-	smallestTotal := 1.0 // among the boxes that are marked by their own share
+	smallestTotal := 1.0       // among the boxes that are marked by their own share
 	smallestShown := minMarked // Every larger share is shown too.
 	for i, n := range g.Nodes {
 		if jointShares[i] >= minMarked && n.Share >= minShare {
