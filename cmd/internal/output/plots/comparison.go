@@ -216,6 +216,9 @@ func changedVerdicts(first, design summary.Story, o outcome) (phrases []chart.Ph
 		if before[text(v)] == "" {
 			return summary.StatusVerb(v.Status)
 		}
+		if before[text(v)] == model.Fail && v.Status == model.Undecided {
+			return "now may meet"
+		}
 		return "now " + summary.StatusVerb(v.Status)
 	}
 	for _, same := range lists.Group(changed, verb) {

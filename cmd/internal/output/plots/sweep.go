@@ -238,12 +238,11 @@ func (l series) line(marksCheapest bool) chart.Line {
 	line := chart.Line{Name: l.label}
 	for _, step := range l.steps {
 		line.Points = append(line.Points, step.point)
-		if step.Status == model.Undecided {
-			line.Undecided = append(line.Undecided, step.point)
-		}
 		switch {
 		case step.isMissed:
 			line.Missed = append(line.Missed, step.point)
+		case step.Status == model.Undecided || step.Status == model.Fail:
+			line.Unmet = append(line.Unmet, step.point)
 		case step.isCheapest && marksCheapest:
 			line.Cheapest = append(line.Cheapest, step.point)
 		}

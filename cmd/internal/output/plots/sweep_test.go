@@ -87,7 +87,7 @@ func TestSweepIsScaledToItsLines(t *testing.T) {
 
 func TestSweepShowsUndecidedPoints(t *testing.T) {
 	g := sweepOf(0.05, 5, 10, 20)
-	if len(g.Lines[0].Undecided) != 1 || !strings.Contains(g.Finding, "undecided") {
+	if len(g.Lines[0].Unmet) != 1 || !strings.Contains(g.Finding, "undecided") {
 		t.Errorf("got %+v and %q", g.Lines, g.Finding)
 	}
 }
