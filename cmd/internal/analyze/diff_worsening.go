@@ -195,6 +195,8 @@ func compareMeasure(ctx context.Context, was, is side) judge.Trend {
 		}
 	}
 	switch asksForWorse := q.AtLeast != q.Measure.MoreIsBetter(); {
+	case trend == judge.Same && judge.SeemsToRecoverLater(was.verdict, is.verdict):
+		return judge.Unclear
 	case asksForWorse && trend == judge.Better:
 		return judge.Worse
 	case asksForWorse && trend == judge.Worse:

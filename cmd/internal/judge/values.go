@@ -73,22 +73,26 @@ func Compare(before, after model.Value, paired *Difference) Change {
 		c.Trend = Better
 	case moves:
 		c.Trend = Worse
-	case c.Precise && !seemsToRecoverLater(before, after):
+	case c.Precise:
 		c.Trend = Same
 	}
 	return c
 }
 
-// seemsToRecoverLater reports whether both bounds on a calculated share of late recoveries have risen. The versions
-// share most of their error, so an overlap of their ranges is no evidence that nothing has changed.
-func seemsToRecoverLater(before, after model.Value) bool {
+// SeemsToRecoverLater reports whether both bounds on a calculated share of late recoveries have risen, and not only
+// because short outages are rarer. The versions share most of their error, so an overlap of their ranges is no evidence
+// that nothing has changed.
+func SeemsToRecoverLater(before, after *model.Verdict) bool {
 	const leastRise = 1.001 // numerical integration can move the bounds by less
-	if before.Measure != model.Recovered || before.Method == model.Simulated || after.Method == model.Simulated {
-		return false
+	rises := func(old, now *model.Value) bool {
+		if old == nil || now == nil || old.Method == model.Simulated || now.Method == model.Simulated {
+			return false
+		}
+		was := harmOf(*old)
+		is := harmOf(*now)
+		return is.Low > leastRise*was.Low && is.High > leastRise*was.High
 	}
-	was := harmOf(before)
-	is := harmOf(after)
-	return is.Low > leastRise*was.Low && is.High > leastRise*was.High
+	return rises(before.LongOutages, after.LongOutages) && rises(before.Value, after.Value)
 }
 
 // subtract returns after minus before, without rounding errors.

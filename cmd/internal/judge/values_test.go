@@ -84,9 +84,17 @@ func TestOverlapHidesNoLaterRecovery(t *testing.T) {
 		v.Complement = model.Estimate{Value: late, Low: late - 0.01, High: late + 0.01}
 		return v
 	}
-	for late, want := range map[float64]Trend{0.39: Same, 0.4: Same, 0.41: Unclear, 0.43: Worse} {
+	for late, want := range map[float64]Trend{0.39: Same, 0.4: Same, 0.43: Worse} {
 		if got := Compare(around(0.4), around(late), nil).Trend; got != want {
 			t.Errorf("from 0.4 to %g: got %v, want %v", late, got, want)
+		}
+	}
+	verdict := func(late, longOutages float64) *model.Verdict {
+		return &model.Verdict{Value: new(around(late)), LongOutages: new(exact(model.Outages, longOutages))}
+	}
+	for after, want := range map[*model.Verdict]bool{verdict(0.41, 4.1): true, verdict(0.41, 4): false, verdict(0.39, 4.1): false} {
+		if got := SeemsToRecoverLater(verdict(0.4, 4), after); got != want {
+			t.Errorf("%g in time, with %g long outages: got %v", after.Value.Value, after.LongOutages.Value, got)
 		}
 	}
 }
