@@ -82,6 +82,10 @@ func TestPrometheusImport(t *testing.T) {
 	wantPhrases(t, runOn(t, server, 0, "replay", file, "--tolerance", "0.1%"), "4 faults", "3 outages explained")
 	wantPhrases(t, runOn(t, server, 0, "replay", file, "--tolerance", "1%", "--from", "2025-06-02"), "0 faults")
 
+	// The metrics have no requests to the system, so they are about the service above it.
+	above := strings.Replace(imported, "needs cache-service", "needs backend", 1) + "system backend = cache-service\n"
+	wantPhrases(t, runOn(t, server, 0, "replay", reportModel(t, above), "--tolerance", "20%"), "3 outages explained")
+
 	edited := reportModel(t, strings.Replace(imported, "needs cache-service", "optional cache-service", 1))
 	runOn(t, server, 1, "replay", edited, "--tolerance", "20%")
 	wantPhrases(t, runOn(t, server, 0, "import", "prometheus", "--update", edited), "value was kept", "W195")

@@ -160,17 +160,21 @@ func runReplay(p *cli.Program, modelFile, faultsFile string, f *replayFlags) err
 	if err != nil {
 		return err
 	}
+	headline := name
+	if names := a.Headline(); len(names) == 1 {
+		headline = names[0]
+	}
 	var inputNotes []model.Diagnostic
 	if isServer(faultsFile) {
-		inputNotes, err = readReplayMetrics(p, faultsFile, a.Model, name, f)
+		name, inputNotes, err = readReplayMetrics(p, faultsFile, a.Model, []string{name, headline}, f)
 	} else {
 		inputNotes, err = readReplayTables(p, faultsFile, a.System, f)
 	}
 	if err != nil {
 		return err
 	}
-	if headline := a.Headline(); len(headline) == 1 && (f.observed != "" || f.tolerance.IsSet()) {
-		name = replay.Observed(a.System, f.options, name, headline[0])
+	if f.observed != "" || f.tolerance.IsSet() {
+		name = replay.Observed(a.System, f.options, name, headline)
 	}
 	target := slices.IndexFunc(a.System.Targets, func(t model.Target) bool { return t.Name == name })
 	result, err := replay.Run(p.Ctx, a.System, a.System.Targets[target], f.options)

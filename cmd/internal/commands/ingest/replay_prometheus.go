@@ -15,23 +15,29 @@ import (
 )
 
 // readReplayMetrics fills in f.options from the server at an address. The faults are the own outages of all services,
-// and the observations are the requests to the target. It returns the warnings and notes about the metrics.
+// and the observations are the requests to the first of the candidates that has any. It returns that service, and the
+// warnings and notes about the metrics.
 func readReplayMetrics(
-	p *cli.Program, address string, m *compiled.Model, target string, f *replayFlags,
-) ([]model.Diagnostic, error) {
+	p *cli.Program, address string, m *compiled.Model, candidates []string, f *replayFlags,
+) (string, []model.Diagnostic, error) {
 	measured, err := measure(p, address, &f.serverFlags, m)
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	}
 	o := &f.options
 	o.Faults = measured.History()
 	services := o.Faults.Components
 	inModel := draft.ModelNames(m.Text(), services)
-	i := slices.IndexFunc(services, func(name string) bool { return inModel[name] == target })
+	indexOf := func(target string) int {
+		return slices.IndexFunc(services, func(name string) bool { return inModel[name] == target })
+	}
+	hasRequests := func(target string) bool { return indexOf(target) >= 0 }
+	target := candidates[max(0, slices.IndexFunc(candidates, hasRequests))]
+	i := indexOf(target)
 	if i < 0 {
 		const listed = 10
 		p.ShowDiagnostics(measured.Diagnostics, model.Warning)
-		return nil, exit.Usage("Choose another service with `--service NAME`, or add `--map 'NAME="+target+"'`.",
+		return "", nil, exit.Usage("Choose another service with `--service NAME`, or add `--map 'NAME="+target+"'`.",
 			"The metrics show no requests to `%s`, only to %s.", target, lists.Join(services, listed))
 	}
 	o.Series = measured.Traffic.SLI(services[i])
@@ -39,5 +45,5 @@ func readReplayMetrics(
 	o.Monitored = &replay.Monitored{Names: inModel}
 	o.Threshold = cmp.Or(o.Threshold, new(float64(traffic.Threshold)))
 	o.Slack = cmp.Or(o.Slack, replay.DefaultSlack)
-	return measured.Diagnostics, nil
+	return target, measured.Diagnostics, nil
 }
