@@ -15,6 +15,7 @@ type editedSystems struct {
 	mutex    sync.Mutex
 	versions map[string]editedVersion // by EditsKey
 	parts    int
+	surplus  string // the key of the version for which there was no room, or ""
 }
 
 // An editedVersion is the result of loading a model with some edits.
@@ -39,14 +40,20 @@ func (e *editedSystems) load(text Text, edits []model.Edit) editedVersion {
 	return v
 }
 
-// keep remembers v, unless there is no room left.
+// keep remembers v. If there is no room left, it does so only until the next call, because the steps that describe a
+// fix each ask for its version.
 func (e *editedSystems) keep(key string, v editedVersion) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	if e.parts+len(v.sys.Parts) <= maxKeptParts {
-		e.versions[key] = v
 		e.parts += len(v.sys.Parts)
+	} else if key != EditsKey(nil) { // Every fix is compared with the unedited version.
+		if e.surplus != "" {
+			delete(e.versions, e.surplus)
+		}
+		e.surplus = key
 	}
+	e.versions[key] = v
 }
 
 // A ratersText is the source of a Rater's model, which loads each edited version through that Rater.
