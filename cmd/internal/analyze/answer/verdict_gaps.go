@@ -3,7 +3,9 @@ package answer
 import (
 	"context"
 
+	"nines/cmd/internal/words/lists"
 	"nines/model"
+	"nines/montecarlo"
 )
 
 // This file implements DecideOptions.FillGaps. Its simulations stop as soon as the verdicts are clear.
@@ -21,6 +23,33 @@ func (d *decider) fillGaps(ctx context.Context) error {
 		}
 	}
 	return d.simulate(ctx, d.engines.For(task), 1-2*fixedRisk)
+}
+
+// narrowReliabilities replaces the few runs that have decided a limit on the reliability by a value that is worth
+// printing. It changes no status.
+func (d *decider) narrowReliabilities(ctx context.Context) {
+	half, cancel := HalfTime(ctx)
+	defer cancel()
+	rough := lists.Filter(lists.Indexes(len(d.Verdicts)), func(i int) bool {
+		v := d.Verdicts[i].Value
+		isSimulated := v != nil && v.Measure == model.Reliability && v.Method == model.Simulated
+		return isSimulated && d.Verdicts[i].Status != model.Undecided && isTooImprecise(*v)
+	})
+	for _, i := range rough {
+		v := &d.Verdicts[i]
+		opts := d.engines.simulator(d.sys, QuestionFor(d.sys, []*model.Requirement{v.Requirement}))
+		opts.Events = lower(opts.Events, periodShare/int64(len(rough)))
+		opts.Until = defaultUntil
+		opts.Confidence = d.opts.Confidence
+		found, err := montecarlo.Simulate(half, d.sys, opts)
+		if err != nil || found.Partial {
+			return
+		}
+		if narrow := v.Requirement.Judge(&found.Results[0]); narrow.Status == v.Status && isMorePrecise(narrow.Value, v.Value) {
+			v.Value = narrow.Value
+			d.countRuns(*found)
+		}
+	}
 }
 
 // leastProvableRisk is the smallest probability that rareVerdicts can rule out. That takes about 12 / risk runs, each
