@@ -18,7 +18,8 @@ type Failover struct {
 	Standby  model.Cost // an entry of Result.Waits
 	Triggers []string   // the names of the causes
 
-	share float64 // of the downtime that the triggers have
+	share float64      // of the downtime that the triggers have
+	inner []model.Cost // the failovers within the active members, during which the standby waits too
 }
 
 // FailoversOf returns the failovers that explain some causes of r. It leaves out a standby if its members are often down
@@ -30,14 +31,17 @@ func FailoversOf(sys *model.System, r model.Result) []Failover {
 // nearly is the relative difference up to which the downtime of the triggers counts as the time of their failover.
 const nearly = 0.1
 
+// outlasting returns the share of the downtime that the triggers cause while the standby is not failing over.
+func (f Failover) outlasting() float64 { return f.share + Subtotal(f.inner).Share - f.Standby.Share }
+
 // isExplained reports whether the triggers of f have a noticeable downtime, and about that of the failover.
 func (f Failover) isExplained() bool {
-	return f.share >= minShare && math.Abs(f.share-f.Standby.Share) <= nearly*f.share
+	return f.share >= minShare && math.Abs(f.outlasting()) <= nearly*f.share
 }
 
 // isOutlasted reports whether the triggers of f cause a noticeable downtime that the failover does not end.
 func (f Failover) isOutlasted() bool {
-	return f.share >= minShare && f.share-f.Standby.Share > nearly*f.share
+	return f.share >= minShare && f.outlasting() > nearly*f.share
 }
 
 // candidateFailovers returns a Failover for each standby of services that r waits for.
@@ -55,12 +59,44 @@ func candidateFailovers(sys *model.System, r model.Result) (list []Failover) {
 		isTrigger := func(c model.Cost) bool { return starters[model.Event{Name: c.Subject(), Cause: c.Cause}] }
 		triggers := lists.Filter(r.Budget, isTrigger)
 		f := Failover{Standby: wait, share: Subtotal(triggers).Share}
+		f.inner = innerFailovers(sys, &sys.Nodes[node], r.Budget)
 		for _, c := range triggers {
 			f.Triggers = append(f.Triggers, c.Name)
 		}
 		list = append(list, f)
 	}
 	return list
+}
+
+// innerFailovers returns the causes that are failovers within some, but not all, members of a standby.
+func innerFailovers(sys *model.System, standby *model.Node, causes []model.Cost) []model.Cost {
+	users := map[string]int{} // by the name of a node: the number of members that depend on it
+	for _, member := range standby.Children {
+		var names []string
+		for node, isBelow := range sys.Below(member) {
+			if isBelow {
+				names = append(names, sys.Nodes[node].Name)
+			}
+		}
+		for _, name := range lists.Unique(names) {
+			users[name]++
+		}
+	}
+	return lists.Filter(causes, func(c model.Cost) bool {
+		return c.Cause == "takeover" && users[c.Name] > 0 && users[c.Name] < len(standby.Children)
+	})
+}
+
+// NestedFailoverNote says that a large failover time in r depends on another standby too. It is "" if none does.
+func NestedFailoverNote(sys *model.System, r model.Result) string {
+	for _, f := range candidateFailovers(sys, r) {
+		if Subtotal(f.inner).Share >= LargeShare {
+			names := NamesIn(sys)
+			return "If a failover of " + names.Phrase(model.Unindexed(f.inner[0].Name)) + " triggers one of " +
+				names.Phrase(f.Standby.Name) + ", both count for the first."
+		}
+	}
+	return ""
 }
 
 // failoverStarters returns the failures of the members that are usually active, except those that all members share.

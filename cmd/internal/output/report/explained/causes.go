@@ -117,12 +117,14 @@ func (v TargetView) dividedCauses() layout.Block {
 }
 
 // waitSentences says how much of the downtime is spent waiting for each standby of services to fail over. It leaves out
-// the standbys that account for less than 1 %, or have a row. Copies share a sentence.
+// the standbys that account for less than 1 %, or have a row with most of that time. Copies share a sentence.
 func (v TargetView) waitSentences() []string {
 	const minShare = 0.01
 	var lines []string
 	for _, copies := range lists.Group(v.Waits, func(wait model.Cost) string { return model.Unindexed(wait.Name) }) {
-		hasRow := slices.ContainsFunc(v.Budget, func(c model.Cost) bool { return c.Name == copies[0].Name && summary.TopTrigger(c) != "" })
+		hasRow := slices.ContainsFunc(v.Budget, func(c model.Cost) bool {
+			return c.Name == copies[0].Name && summary.TopTrigger(c) != "" && summary.IsCloseTo(c.Share, copies[0].Share)
+		})
 		if share := summary.Subtotal(copies).Share; share >= minShare && !hasRow {
 			lines = append(lines, fmt.Sprintf("%s of the total is spent waiting for %s.",
 				v.ShareText(share), safe.Text(v.Names().WaitFor(copies))))
