@@ -26,6 +26,9 @@ type Plan struct {
 	// StillMissed lists the requirements that no plan aims for, and that the model misses with all steps.
 	StillMissed []string
 
+	// MayStillMiss lists other such requirements, which are missed without the steps and have no verdict with them.
+	MayStillMiss []string
+
 	// AlsoMet lists the requirements that no plan aims for, and that the steps turn from missed to met.
 	AlsoMet []string
 

@@ -34,8 +34,30 @@ func describeSteps(rater *answer.Rater, plan *model.Plan) {
 	if plan == nil {
 		return
 	}
+	var adopted []model.Edit // by the scenarios among the earlier steps
 	for i := range plan.Steps {
-		describeFix(rater, &plan.Steps[i].Improvement, plan.Edits())
+		fix := &plan.Steps[i].Improvement
+		describeFix(rater, fix, plan.Edits())
+		if fix.Change == model.Adopt {
+			adopted = lists.Unique(append(adopted, fix.Edits...))
+		} else if fix.Change.Adds() && adopted != nil {
+			recount(fix, rater.System, rater.Load(adopted))
+		}
+	}
+}
+
+// recount makes a fix that adds replicas start from their number in the changed model, which may be nil.
+func recount(fix *model.Improvement, original, changed *model.System) {
+	if changed == nil || len(fix.Affects) == 0 {
+		return
+	}
+	isReplica := func(p model.Part) bool { return model.Unindexed(p.Name) == model.Unindexed(fix.Affects[0].Name) }
+	before := len(lists.Filter(original.Parts, isReplica))
+	after := len(lists.Filter(changed.Parts, isReplica))
+	if before > 0 && after != before {
+		fix.Parts = fix.Parts * after / before
+		fix.AddsSpare = false
+		fix.Where = "" // It was the next place for the original number.
 	}
 }
 

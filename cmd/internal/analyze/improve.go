@@ -173,25 +173,36 @@ func (a *Analyzer) addOtherRequirements(ctx context.Context, improved *Improved,
 		}
 		return slices.Contains(selected, q) && !slices.ContainsFunc(improved.Plans, coversIt)
 	}
-	staysMissed := func(q *model.Requirement, changed *model.System, restated *model.Requirement) bool {
-		if !isSameProblem(q, a.System, restated, changed) {
-			return false
-		}
-		verdicts, err := a.decideQuickly(ctx, answer.StoryVerdicts, []*model.Requirement{q})
-		return err == nil && verdicts[0].Status == model.Fail
-	}
 	// The written file has the steps of another plan, if this one has none.
 	anySteps := slices.ContainsFunc(improved.Plans, func(p model.Plan) bool { return judge.SeemsReached(&p) && p.Steps != nil })
 	for _, plan := range improved.all() {
 		isNotItsGoal := func(q *model.Requirement) bool { return isOther(q) && (plan.Goal == nil || plan.Goal.Requirement != q) }
 		if plan.Steps != nil || !anySteps {
-			plan.StillMissed = improve.Missed(ctx, a.rater(improved.text), plan.Edits(), isNotItsGoal, staysMissed)
+			plan.StillMissed = improve.Missed(ctx, a.rater(improved.text), plan.Edits(), isNotItsGoal, a.staysMissed(ctx, plan))
 		}
 		if plan.Steps != nil && plan.Reached && a.isQuick() {
 			half, cancel := answer.HalfTime(ctx)
 			plan.AlsoMet = improve.Fixed(half, a.rater(improved.text), plan.Edits(), isNotItsGoal)
 			cancel()
 		}
+	}
+}
+
+// staysMissed returns the check of a requirement that is undecided with a plan. If it is missed without the plan, and
+// the steps affect it, the check adds it to plan.MayStillMiss.
+func (a *Analyzer) staysMissed(ctx context.Context, plan *model.Plan) improve.MissCheck {
+	return func(q *model.Requirement, changed *model.System, restated *model.Requirement) bool {
+		half, cancel := answer.HalfTime(ctx)
+		defer cancel()
+		verdicts, err := a.decideQuickly(half, answer.StoryVerdicts, []*model.Requirement{q})
+		if err != nil || verdicts[0].Status != model.Fail {
+			return false
+		}
+		if isSameProblem(q, a.System, restated, changed) {
+			return true
+		}
+		plan.MayStillMiss = lists.Unique(append(plan.MayStillMiss, improve.TextOf(q)))
+		return false
 	}
 }
 

@@ -19,10 +19,10 @@ type requirementCheck struct {
 
 	isSafe func(*model.Requirement) bool // says which requirements of sys no plan can break; may be nil
 
-	staysMissed MissCheck // may be nil
+	isMissed MissCheck // for the verdicts that stay undecided; may be nil
 }
 
-// A MissCheck reports whether restated, the version of the requirement q in a changed system, is missed as q is.
+// A MissCheck reports whether restated, the version of the requirement q in a changed system, counts as missed.
 type MissCheck func(q *model.Requirement, changed *model.System, restated *model.Requirement) bool
 
 // Broken returns the requirements that the model of rater meets, but would miss with the given edits. It looks only at
@@ -37,17 +37,17 @@ func Broken(
 	return c.broken(ctx, changed)
 }
 
-// Missed is like Broken, but also returns the requirements that are missed without the edits. staysMissed decides on
+// Missed is like Broken, but also returns the requirements that are missed without the edits. isMissed decides on
 // those that its quick check leaves open. It may be nil.
 func Missed(
 	ctx context.Context, rater *answer.Rater, edits []model.Edit, isCandidate func(*model.Requirement) bool,
-	staysMissed MissCheck,
+	isMissed MissCheck,
 ) []string {
 	c, changed := quickCheck(rater, edits, isCandidate)
 	if changed == nil {
 		return nil
 	}
-	c.staysMissed = staysMissed
+	c.isMissed = isMissed
 	var texts []string
 	for _, q := range c.missed(ctx, changed) {
 		texts = append(texts, TextOf(q))
@@ -99,7 +99,7 @@ func quickCheck(
 func TextOf(q *model.Requirement) string { return strings.TrimPrefix(q.Text, "require ") }
 
 // broken returns the requirements that the original system meets and the changed system misses. Each is returned as
-// its source text, without the leading "require". Undecided requirements do not count.
+// its source text, without the leading "require".
 func (c *requirementCheck) broken(ctx context.Context, changed *model.System) []string {
 	var broken []string
 	for _, q := range c.missed(ctx, changed) {
@@ -123,12 +123,30 @@ func (c *requirementCheck) missed(ctx context.Context, changed *model.System) (m
 		}
 	}
 	for k, status := range c.engines.Statuses(ctx, changed, requirements...) {
-		isOpen := status == model.Undecided && c.staysMissed != nil && originals[k] != nil
-		if status == model.Fail || isOpen && c.staysMissed(originals[k], changed, requirements[k]) {
+		isOpen := status == model.Undecided && c.isMissed != nil && originals[k] != nil
+		if status == model.Fail || isOpen && c.isMissed(originals[k], changed, requirements[k]) {
 			missed = append(missed, requirements[k])
 		}
 	}
 	return missed
+}
+
+// closeCheck returns a MissCheck that gives a close verdict on a met objective the effort of `nines check`. Once that
+// has shown a miss, a plan must be known to meet the objective. Otherwise the search would go on until noise hides the miss.
+func (c *requirementCheck) closeCheck(ctx context.Context) MissCheck {
+	left := 3 // Each takes seconds.
+	hasFailed := map[*model.Requirement]bool{}
+	return func(q *model.Requirement, changed *model.System, restated *model.Requirement) bool {
+		if hasFailed[q] || left == 0 || !q.IsObjective() || !c.wasMet(ctx, q) {
+			return hasFailed[q]
+		}
+		left--
+		half, cancel := answer.HalfTime(ctx)
+		defer cancel()
+		found, err := c.engines.Decide(half, changed, []*model.Requirement{restated}, answer.DecideOptions{})
+		hasFailed[q] = err == nil && found.Verdicts[0].Status == model.Fail
+		return hasFailed[q]
+	}
 }
 
 // wasMet reports whether the model without changes meets its requirement q. It caches the result.

@@ -202,6 +202,18 @@ func (s *search) findCheapest() (best set, found, proven bool) {
 	return s.cheapestAmong(s.allChanges())
 }
 
+// avoiding looks for an acceptable set without the rejected changes, after a search has spent its budget on sets that
+// have them. It then also avoids the changes of the next few greedy sets.
+func (s *search) avoiding(rejected set) (best set, found bool) {
+	const maxTries = 3
+	usable := s.allChanges().minus(rejected)
+	for try := 0; try < maxTries && !found && s.reaches(usable); try++ {
+		best, found, _ = s.cheapestAmong(usable)
+		usable = usable.minus(s.greedy())
+	}
+	return best, found
+}
+
 // cheapestAmong is like findCheapest, but uses only some of the changes.
 func (s *search) cheapestAmong(usable set) (best set, found, proven bool) {
 	s.bestPrice = math.Inf(1)
