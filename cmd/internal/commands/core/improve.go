@@ -172,10 +172,8 @@ func improve(p *cli.Program, files []string, f *improveFlags) error {
 		}
 	}
 	if f.picture.File != "" {
-		plan, err := onlyPlan(improved.Plans, "--plot")
-		if err != nil {
-			return err
-		}
+		hasSteps := func(plan model.Plan) bool { return len(plan.Steps) > 0 }
+		plan := &improved.Plans[max(0, slices.IndexFunc(improved.Plans, hasSteps))]
 		isAdvised := func(further model.Plan) bool {
 			return further.Goal != nil && further.Steps != nil && further.Target.Name == plan.Target.Name
 		}
@@ -221,8 +219,8 @@ func improveOutcome(p *cli.Program, improved *analyze.Improved, f *improveFlags)
 }
 
 // onlyPlan returns the only plan that has changes, or the first plan if none has. It returns an error if several plans
-// have changes. flag is the name of the flag that needs a single plan, for the error message.
-func onlyPlan(plans []model.Plan, flag string) (*model.Plan, error) {
+// have changes.
+func onlyPlan(plans []model.Plan) (*model.Plan, error) {
 	only := &plans[0]
 	var names []string
 	for i := range plans {
@@ -233,7 +231,7 @@ func onlyPlan(plans []model.Plan, flag string) (*model.Plan, error) {
 	}
 	if len(names) > 1 {
 		return nil, exit.Usage("Choose one, for example with `--system "+model.ShellWord(names[0])+"`.",
-			"`%s` needs a single plan, but there are plans for %s.", flag, model.JoinNames(names))
+			"`--write` needs a single plan, but there are plans for %s.", model.JoinNames(names))
 	}
 	return only, nil
 }
@@ -241,7 +239,7 @@ func onlyPlan(plans []model.Plan, flag string) (*model.Plan, error) {
 // writeImproved applies the only plan that has changes to the model in the file source, and saves the result as
 // target. It returns an error if several plans have changes.
 func writeImproved(p *cli.Program, source, target string, improved *analyze.Improved) error {
-	plan, err := onlyPlan(improved.Plans, "--write")
+	plan, err := onlyPlan(improved.Plans)
 	if err != nil {
 		return err
 	}

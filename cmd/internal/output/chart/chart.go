@@ -26,7 +26,7 @@ import (
 type Picture interface {
 	Title() string
 	SetTitle(title string)
-	SetAlert(text string)
+	SetVerdicts(alert, doubt string)
 	// Size returns the default size, in units of 1/96 inch on a screen.
 	Size() (width, height vg.Length)
 	// Draw draws the picture on c. It returns false if there is nothing to show or no room for it.

@@ -26,11 +26,12 @@ type Curves struct {
 
 // A Line is one curve. Its points are sorted by X. A value that the axis cannot show leaves a gap in the line.
 type Line struct {
-	Name     string
-	Points   []Point
-	Missed   []Point // the points that miss a limit on what is drawn
-	Unmet    []Point // the points that are undecided, or miss a requirement on another measure
-	Cheapest []Point // the cheapest point without a miss, if it is on this line
+	Name      string
+	Points    []Point
+	Missed    []Point // the points that miss a limit on what is drawn
+	Unmet     []Point // the points at which another measure or service misses a requirement
+	Undecided []Point // the points without a miss that have an open verdict
+	Cheapest  []Point // the cheapest point without a miss, if it is on this line
 }
 
 // A Point is one point of a line. If Low < High, they are the bounds of an interval around Y.
@@ -78,6 +79,9 @@ func (g *Curves) legend(t *Theme, width vg.Length) []Key {
 	if slices.ContainsFunc(g.Lines, func(l Line) bool { return l.Unmet != nil }) {
 		list = append(list, unmetKey(t))
 	}
+	if slices.ContainsFunc(g.Lines, func(l Line) bool { return l.Undecided != nil }) {
+		list = append(list, undecidedKey(t))
+	}
 	if slices.ContainsFunc(g.Lines, func(l Line) bool { return l.Cheapest != nil }) {
 		list = append(list, cheapestKey(t))
 	}
@@ -91,8 +95,10 @@ func (g *Curves) hasMisses() bool {
 func missedKey(t *Theme) Key { return Key{Name: "misses its limit", Color: t.Alarm, Block: true} }
 
 func unmetKey(t *Theme) Key {
-	return Key{Name: "undecided, or misses a limit that is not drawn", Color: t.Muted, Block: true}
+	return Key{Name: "another requirement is missed", Color: t.Alarm, Ring: true}
 }
+
+func undecidedKey(t *Theme) Key { return Key{Name: "undecided", Color: t.Muted, Block: true} }
 
 func cheapestKey(t *Theme) Key {
 	return Key{Name: "cheapest without a miss", Color: t.Ink, Ring: true}
@@ -142,6 +148,7 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 		for i, l := range g.Lines {
 			p.drawDots(t, i)
 			p.drawSymbols(unmetKey(t), l.Unmet)
+			p.drawSymbols(undecidedKey(t), l.Undecided)
 			p.drawSymbols(cheapestKey(t), l.Cheapest)
 		}
 	}})

@@ -14,6 +14,7 @@ import (
 type Caption struct {
 	Head    string // title
 	Alert   string // the requirements that are missed; may be ""
+	Doubt   string // the requirements that are undecided; may be ""
 	Finding string // one sentence on what the data shows; may be ""
 	Below   string // subtitle, in full sentences; may be ""
 	Source  string // last line: the model file and the method
@@ -27,8 +28,11 @@ func (k *Caption) SetTitle(title string) {
 	k.Head = safe.Text(strings.Join(strings.Fields(title), " "))
 }
 
-// SetAlert sets the text that follows the title, in the color of a miss.
-func (k *Caption) SetAlert(text string) { k.Alert = text }
+// SetVerdicts sets the texts that follow the title. Only the alert has the color of a miss.
+func (k *Caption) SetVerdicts(alert, doubt string) {
+	k.Alert = alert
+	k.Doubt = doubt
+}
 
 // Margin is the empty space along each edge of a picture, outside its caption and legend.
 const Margin = 18
@@ -63,6 +67,9 @@ func (k Caption) Frame(c draw.Canvas, t *Theme, legend []Key) (inner draw.Canvas
 		for _, line := range font.wrapClauses(k.Alert, c.Size().X) {
 			y = writeParagraph(c, font, line, y)
 		}
+	}
+	if k.Doubt != "" {
+		y = writeParagraph(c, Font{Size: textSize, Color: t.Ink}, k.Doubt, y-subtitleGap)
 	}
 	if k.Finding != "" {
 		y = writeParagraph(c, Font{Size: textSize, Bold: true, Color: t.Ink}, k.Finding, y-subtitleGap)

@@ -38,6 +38,7 @@ type Axis struct {
 	Hours   bool // an axis of time has hours in place of days, as a downtime has
 	Whole   bool // only whole numbers get ticks; on an axis of nines, the whole nines are named
 
+	Unit   float64 // the seconds of the longest unit of time that the axis may use; 0 allows all
 	Period float64 // seconds that the user has stated, such as a mission; an axis of about that length takes their unit
 }
 

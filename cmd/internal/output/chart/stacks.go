@@ -157,7 +157,7 @@ func (g *Stacks) Draw(c draw.Canvas, t *Theme) bool {
 		if n < len(g.Bars) {
 			shown = g.Shorter(n)
 			shown.Head = g.Head
-			shown.Alert = g.Alert
+			shown.SetVerdicts(g.Alert, g.Doubt)
 		}
 		if room := (size.Y - shown.height(size.X, 0)) / vg.Length(n); room >= minStackHeight {
 			area, _ := shown.Frame(c, t, shown.legend())

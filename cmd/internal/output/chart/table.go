@@ -136,7 +136,7 @@ func (g *Table) limited(n int) *Table {
 	}
 	short := g.Shorter(max(n, 1))
 	short.Head = g.Head
-	short.Alert = g.Alert
+	short.SetVerdicts(g.Alert, g.Doubt)
 	if g.Facets != nil { // The finding also covers the facets that Arrange has left out.
 		short.Finding = g.Finding
 	}
@@ -184,7 +184,7 @@ func (g *Table) Arrange(width, _, _ vg.Length) Picture {
 	}
 	narrow := g.Narrower(facetsIn(width))
 	narrow.Head = g.Head
-	narrow.Alert = g.Alert
+	narrow.SetVerdicts(g.Alert, g.Doubt)
 	narrow.Finding = g.Finding
 	return narrow
 }

@@ -39,7 +39,7 @@ func (a *Axis) timeUnits(seconds float64) []timeUnit {
 	if a.Hours && seconds < MaxHours {
 		return lists.Filter(timeUnits, func(u timeUnit) bool { return u.seconds <= 3600 })
 	}
-	return timeUnits
+	return lists.Filter(timeUnits, func(u timeUnit) bool { return a.Unit == 0 || u.seconds <= a.Unit })
 }
 
 // timeUnit returns the longest unit that fits at least four times into the axis if it ends at the given time, or the

@@ -323,7 +323,8 @@ func (d *drawing) drawEdge(c draw.Canvas, t *chart.Theme, i int) {
 		ink = t.Heat(1)
 		width *= 2
 	}
-	if e.ToCause || (e.Relation < graph.Uses || e.ToCache) && d.Nodes[e.To].Fails() && d.Nodes[e.From].Fails() {
+	passesFailures := (e.Relation < graph.Uses || e.ToCache) && !e.Covered
+	if e.ToCause || passesFailures && d.Nodes[e.To].Fails() && d.Nodes[e.From].Fails() {
 		ink = t.Alarm
 	}
 	c.SetLineStyle(draw.LineStyle{Color: ink, Width: width, Dashes: styleOf(e).dashes})

@@ -21,7 +21,7 @@ func Blocks(s *Subject, target model.Target) (*Graph, error) {
 	d := b.drawBlocks(target, detail{})
 	try := func(more detail) {
 		next := b.drawBlocks(target, more)
-		if next.blockCount == d.blockCount && more.showsReplicas {
+		if more.showsReplicas && (next.blockCount == d.blockCount || next.blockCount > fewBlocks && !b.replicasMatter()) {
 			return
 		}
 		fitsIfJoined := d.blockCount < fewBlocks && len(next.out.Nodes) <= maxBlocks
@@ -39,6 +39,17 @@ func Blocks(s *Subject, target model.Target) (*Graph, error) {
 		try(detail{opened: d.opened, showsReplicas: true})
 	}
 	return &d.out, nil
+}
+
+// replicasMatter reports whether the members of redundant groups may be failed, or cause a share that is worth marking.
+func (b *builder) replicasMatter() bool {
+	var events []event
+	for i, p := range b.System.Parts {
+		if p.Kind == model.Component && p.Group != "" {
+			events = append(events, eventOf(b.System.PartEvent(i)))
+		}
+	}
+	return b.causes == nil || b.shareOf(events) >= minMarked
 }
 
 // maxBlocks is the number of blocks that fill a page.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -304,11 +305,7 @@ func (b *builder) describeParts(box *Node, parts []int) {
 // describeMembers returns a text such as "vm × 3" if the parts all have the same declared name (Template). It uses
 // their title if they have one. For other parts, it lists their labels.
 func (b *builder) describeMembers(parts []int) string {
-	templates := map[string]bool{}
-	for _, p := range parts {
-		templates[b.System.Parts[p].Template] = true
-	}
-	if len(templates) == 1 {
+	if b.shareTemplate(parts) {
 		return membersText(b.templateLabel(&b.System.Parts[parts[0]]), len(parts))
 	}
 	names := b.partNames(parts)
@@ -326,10 +323,19 @@ func (b *builder) templateLabel(p *model.Part) string {
 
 // downText returns a suffix such as ", 2 down" that counts the failed leaf nodes, or "" if all are up.
 func (b *builder) downText(leaves []int) string {
-	if down := len(leaves) - b.countUp(b.partsOf(leaves)); down > 0 {
+	parts := b.partsOf(leaves)
+	switch down := len(parts) - b.countUp(parts); {
+	case down == 0:
+		return ""
+	case b.System.Parts[parts[0]].Kind == model.Component && !b.shareTemplate(parts): // It follows a list of their names.
+		return fmt.Sprintf("; %d of them down", down)
+	default:
 		return fmt.Sprintf(", %d down", down)
 	}
-	return ""
+}
+
+func (b *builder) shareTemplate(parts []int) bool {
+	return len(lists.UniqueBy(parts, func(p int) string { return b.System.Parts[p].Template })) == 1
 }
 
 // availabilityText formats the availability for unavailability u as a percentage.

@@ -29,7 +29,11 @@ func (b *builder) findBlames() {
 		if b.isWorse(b.withFailures, t.Node) {
 			blame = b.blame(b.System.Original(t.Node), t.Name, known)
 		}
-		blame.Culprits = lists.Filter(blame.Culprits, func(name string) bool { return name != b.labels.Phrase(t.Name) })
+		others := lists.Filter(blame.Culprits, func(name string) bool { return name != b.labels.Phrase(t.Name) })
+		if others != nil && len(others) < len(blame.Culprits) { // They alone would seem to be the reason.
+			others = slices.Insert(others, 0, "its own losses")
+		}
+		blame.Culprits = others
 		blame.Failing = 1 - b.answered(v)
 		blame.FailoverMayFail = b.failoverMayFail(t.Node)
 		blame.Failovers = b.slowFailovers(t.Node)

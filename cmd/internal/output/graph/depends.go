@@ -153,6 +153,9 @@ func (b *builder) linkChildren(from, node int, e Edge) {
 	for i, c := range n.Children {
 		if !b.viaNetwork(n, c) {
 			toChild := b.edgeToChild(node, i, e)
+			if b.graph.Failed && isInline(n) && !b.isWorse(b.withFailures, node) {
+				toChild.Covered = e.Covered || n.Kind == model.AtLeast || n.Kind == model.Else
+			}
 			if first := n.Children[0]; isInline(n) && n.Kind == model.Else && toChild.Label == "fallback" && i > 0 && b.hasName(first) {
 				name := b.System.NameOf(first) // The box may have other dependencies too.
 				toChild.Label += " for " + b.labelWithin(name, b.graph.Nodes[from].scope)

@@ -35,7 +35,7 @@ func Domains(s *Subject) (*Graph, error) {
 	g := b.graph
 	b.assignToHolders(g, b.undrawnCauses(g), lists.Indexes(len(g.Nodes)))
 	b.finish(func(box Node) bool {
-		affected := holdersIn(g).of(b.affectedBy(box.events))
+		affected := holdersIn(g).of(append(b.affectedBy(box.events), b.behindFailovers(box.events)...))
 		box.Parent = g.commonParent(affected)
 		if frame := g.outermostCopy(box.Parent); frame != noParent { // there is one cause for all copies
 			box.Parent = g.Nodes[frame].Parent
@@ -44,6 +44,8 @@ func Domains(s *Subject) (*Graph, error) {
 		case b.placeCause(&box):
 		case len(affected) == 0:
 			return false
+		case box.Parent == noParent && b.sharedScope(box.inAllCopies) != "": // Its frame stands for other copies too.
+			box.Lines = append(box.Lines, "within "+b.labels.Label(b.sharedScope(box.inAllCopies)))
 		case box.Parent == noParent:
 			box.Lines = append(box.Lines, "across failure domains")
 		}
@@ -184,6 +186,7 @@ func (b *builder) addDeclarationsToDomains(homes map[string]int) {
 			continue
 		}
 		replicas := holders.of(b.contents[name])
+		b.markIdleReplicas(name, replicas)
 		parent := g.commonParent(replicas)
 		home, isPlaced := homes[name]
 		if isPlaced {
@@ -206,6 +209,26 @@ func (b *builder) addDeclarationsToDomains(homes map[string]int) {
 		box.isApart = !slices.ContainsFunc(replicas, func(i int) bool { return g.isInside(i, parent) })
 		b.describeState(&box, b.declared[name]...)
 		g.Nodes = append(g.Nodes, box)
+	}
+}
+
+// markIdleReplicas gives the boxes of working replicas the state of their service or group, if requests to that fail.
+// The boxes have its name, so it would seem to be up.
+func (b *builder) markIdleReplicas(owner string, boxes []int) {
+	for _, i := range boxes {
+		box := &b.graph.Nodes[i]
+		if !b.graph.Failed || box.Fails() || box.byComponent {
+			continue
+		}
+		asOwner := *box
+		b.describeState(&asOwner, b.declared[owner]...)
+		if !asOwner.Fails() {
+			continue
+		}
+		if box.State == Up {
+			asOwner.addFinding("fails despite these replicas")
+		}
+		*box = asOwner
 	}
 }
 

@@ -81,18 +81,26 @@ func (b *builder) findFailovers() {
 	}
 }
 
+// failingOver returns the hard dependencies of a model node that promote a spare. It leaves out those that only serve
+// something that is down anyway, such as the database of an abandoned region.
+func (b *builder) failingOver(root int) []int {
+	serves := func(node int) bool {
+		now, _ := b.withFailures.Shares(node)
+		return now.OK > 0
+	}
+	nodes := slices.Sorted(slices.Values(b.reachable(b.System.Original(root), serves)))
+	return lists.Filter(nodes, func(node int) bool { return b.promoted[node] != nil })
+}
+
 // failoverMayFail reports whether a hard dependency of a model node promotes a spare, and the switch or the start of that
 // spare can fail.
 func (b *builder) failoverMayFail(root int) bool {
-	for node, isNeeded := range b.System.Hard().Below(root) {
-		if !isNeeded {
-			continue
-		}
-		standby := b.System.Original(node)
+	for _, standby := range b.failingOver(root) {
 		for _, member := range b.promoted[standby] {
 			spare := &b.nodes[member]
 			mayNotStart := spare.Kind == model.Leaf && b.System.Parts[spare.Part].Start() != model.None
-			if w := b.nodes[standby].Waiting; mayNotStart || w != nil && w.Succeeds.Q > 0 {
+			w := b.nodes[standby].Waiting
+			if mayFail := mayNotStart || w != nil && w.Succeeds.Q > 0; mayFail && b.reliesOn(root, standby) {
 				return true
 			}
 		}
@@ -100,13 +108,17 @@ func (b *builder) failoverMayFail(root int) bool {
 	return false
 }
 
+// reliesOn reports whether more requests to a model node would fail if a standby were lost too.
+func (b *builder) reliesOn(root, standby int) bool {
+	now, _ := b.withFailures.Shares(root)
+	lost := slices.Concat(b.Down, b.System.PartsBehind(standby))
+	without, err := b.evaluateWithout(b.partNames(lost)).Shares(root)
+	return err != nil || without.OK < now.OK-model.UpTolerance
+}
+
 // slowFailovers returns the names of the hard dependencies of a model node that promote a spare, and take time to do so.
 func (b *builder) slowFailovers(root int) (names []string) {
-	for node, isNeeded := range b.System.Hard().Below(root) {
-		standby := b.System.Original(node)
-		if !isNeeded || b.promoted[standby] == nil {
-			continue
-		}
+	for _, standby := range b.failingOver(root) {
 		if n := &b.nodes[standby]; n.Name != "" && summary.FailsOverSlowly(n) {
 			names = append(names, n.Name)
 		}
@@ -178,7 +190,13 @@ func (b *builder) markInterruptions() {
 	}
 	for k := 0; k < len(waiting); k++ {
 		for i, e := range g.Edges {
-			if e.To == waiting[k] && e.isPlain() && !e.Interrupted {
+			if e.To != waiting[k] || e.Interrupted || g.Nodes[e.From].staysDown() {
+				continue
+			}
+			stepsIn := func(other Edge) bool {
+				return other.From == e.From && other.isChoice() && !g.Nodes[other.To].staysDown() && !slices.Contains(waiting, other.To)
+			}
+			if e.isPlain() || e.isChoice() && !slices.ContainsFunc(g.Edges, stepsIn) {
 				g.Edges[i].Interrupted = true
 				waiting = append(waiting, e.From)
 			}

@@ -41,7 +41,7 @@ func (b *builder) edgeToChild(node, i int, e Edge) Edge {
 		}
 	case n.Kind == model.Standby && i >= max(n.K, 1):
 		e.Relation = max(e.Relation, Fallback)
-		label = "standby"
+		label = standbyLabel(n.Waiting)
 		if slices.Contains(b.promoted[node], n.Children[i]) {
 			label = "now active"
 		}
@@ -79,6 +79,21 @@ func (b *builder) edgeToChild(node, i int, e Edge) Edge {
 	e.Label = label
 	e.Weighted = n.Kind == model.Mix
 	return e
+}
+
+// standbyLabel returns the label for the spare of a standby. It has what the values of the members do not tell.
+func standbyLabel(w *model.Waiting) string {
+	label := "standby"
+	switch {
+	case w.Rate == 0:
+		label = "cold standby"
+	case w.Rate < 1:
+		label = "warm standby"
+	}
+	if w.Succeeds.Q > 0 && w.Else == nil {
+		label += ", succeeds " + quantity.ShortShare(w.Succeeds)
+	}
+	return label
 }
 
 // callLabel returns the label for a node of the kind Called: its number of retries, or else its share of errors.

@@ -116,6 +116,9 @@ func (n *Node) UncaptionedLines() []string {
 // Fails reports whether some or all requests to the node fail.
 func (n *Node) Fails() bool { return n.State == Down || n.Partial }
 
+// staysDown reports whether all requests to the node fail, even after all failovers.
+func (n *Node) staysDown() bool { return n.State == Down && !n.Partial }
+
 // addFinding adds a line that the box keeps when its details are left out.
 func (n *Node) addFinding(line string) {
 	n.Lines = append(slices.Clip(n.Lines), line)
@@ -144,6 +147,7 @@ type Edge struct {
 	Weighted    bool // the label is a share of the requests
 	ToCause     bool // it leads to a cause of downtime that is not a dependency, such as maintenance
 	Interrupted bool // the dependency is down until a failover is over
+	Covered     bool // the dependency is one of some alternatives, which together withstand the failures
 	ToCache     bool // it is a soft dependency on a cache
 }
 
@@ -158,6 +162,7 @@ type Graph struct {
 	Nodes    []Node
 	Edges    []Edge
 	Note     string // sentences for the subtitle
+	Finding  string // names the largest cause, if the colors cannot show it
 	Sideways bool   // the graph is a block diagram, which reads from left to right
 	Nested   bool   // the graph has only boxes within boxes, and no edges
 	Failed   bool   // some parts have failed, and the colors show which nodes are down

@@ -260,13 +260,13 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 			n.shareLine = "itself " + n.shareLine
 		}
 		n.Lines = append(slices.Clip(n.Lines), n.shareLine)
-		if isLargeTogether {
+		if isLargeTogether || g.Sideways && n.Marked && totals[i] >= n.Share+minShare {
 			n.Lines = append(n.Lines, "all copies: "+b.shareText(totals[i]))
 		}
 		if n.Marked {
 			n.findings = append(slices.Clip(n.findings), b.shareText(n.Share))
 		}
-		if kind := b.mainKind(n); kind != "" && n.Marked && n.Kind == Service && !g.Nested {
+		if kind := b.mainKind(n); kind != "" && n.Marked && (n.Kind == Service || n.Kind == Group && g.Sideways) && !g.Nested {
 			n.addFinding("mostly " + kind)
 		}
 		for _, e := range n.events {
@@ -369,6 +369,10 @@ func (b *builder) noteCauses(g *Graph, lead string, boxes []Node) {
 	share := b.shareOf(events)
 	if share < minShare {
 		return
+	}
+	isAsLarge := func(n Node) bool { return n.Share >= boxes[0].Share }
+	if g.Finding == "" && boxes[0].Share >= summary.LargeShare && !slices.ContainsFunc(g.Nodes, isAsLarge) {
+		g.Finding = fmt.Sprintf("%s causes %s, which is more than any box.", names[0], b.shareText(boxes[0].Share))
 	}
 	const maxNames = 2
 	text := strings.Join(names, " and ")

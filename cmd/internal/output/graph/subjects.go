@@ -119,6 +119,16 @@ func (b *builder) affectedBy(events []event) []string {
 	return names
 }
 
+// behindFailovers returns the names of the components in each group whose failover is among the causes.
+func (b *builder) behindFailovers(events []event) (names []string) {
+	for _, e := range events {
+		if e.cause == "takeover" && b.contents[e.name] == nil { // Otherwise the group declares them, and affectedBy has them.
+			names = append(names, b.partNames(b.System.PartsBehind(b.declared[e.name]...))...)
+		}
+	}
+	return lists.Filter(names, b.isComponent)
+}
+
 // hasOwnDeclaration reports whether a cause is declared with a name of its own, apart from the components that it acts
 // on.
 func hasOwnDeclaration(c model.Cost) bool {

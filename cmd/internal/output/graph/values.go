@@ -69,7 +69,12 @@ func (d *blockDiagram) noteDomains(target model.Target) {
 			names = append(names, d.arrayLabel(p.Name, d.declaredIn(p.Name)))
 		}
 	}
+	measure := "availability"
+	if d.Mission > 0 {
+		measure = "reliability"
+	}
 	if names != nil {
-		d.out.addNote("Outages of " + lists.And(lists.Few(lists.Unique(names), maxListed)) + " count in the blocks that they affect.")
+		domains := lists.And(lists.Few(lists.Unique(names), maxListed))
+		d.out.addNote("Outages of " + domains + " lower the " + measure + " of each block that they affect.")
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -104,12 +105,17 @@ func (b *builder) addPlacements(placements [][]placement, names []string) (victi
 	return victims
 }
 
-// shortGroups returns the members of each set of components that serves fewer requests than usual.
+// shortGroups returns the members of each set of components that serves fewer requests than usual. Among causes of
+// downtime, so does a group that needs time to replace its first member.
 func (b *builder) shortGroups(state *model.Evaluation) (groups [][]string) {
 	isNoLeaf := func(node int) bool { return b.nodes[node].Kind != model.Leaf }
 	for node := range b.nodes {
 		members := b.nodes[node].Children
-		if len(members) > 1 && !slices.ContainsFunc(members, isNoLeaf) && b.isWorse(state, node) {
+		if len(members) < 2 || slices.ContainsFunc(members, isNoLeaf) {
+			continue
+		}
+		isInterrupted := !b.graph.Failed && summary.FailsOverSlowly(&b.nodes[node]) && b.isWorse(state, members[0])
+		if isInterrupted || b.isWorse(state, node) {
 			groups = append(groups, b.partNames(b.partsOf(members)))
 		}
 	}

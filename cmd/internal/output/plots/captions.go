@@ -1,7 +1,6 @@
 package plots
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -132,48 +131,6 @@ func notShown(count int, noun string) string {
 	return fmt.Sprintf("Not shown: %d more %s", count, noun)
 }
 
-// A reading is the value that one option has in a comparison.
-type reading struct {
-	Option string
-	Value  float64
-	Text   string
-}
-
-// rankingFinding names the largest of some readings. noun says what it is, such as "largest cause".
-func rankingFinding(noun string, all []reading) string {
-	if len(all) == 0 {
-		return ""
-	}
-	largest := slices.MaxFunc(all, byValue)
-	var leaders []string
-	for _, r := range all {
-		if r.Text == largest.Text {
-			leaders = append(leaders, r.Option)
-		}
-	}
-	if len(leaders) > 1 {
-		return fmt.Sprintf("The %ss are %s, at %s each.", noun, lists.And(lists.Few(leaders, 2)), largest.Text)
-	}
-	return fmt.Sprintf("The %s is %s, at %s.", noun, largest.Option, largest.Text)
-}
-
-func byValue(a, b reading) int { return cmp.Compare(a.Value, b.Value) }
-
-// rangeFinding names the lowest and the highest of some readings. subject begins the sentence.
-func rangeFinding(subject string, all []reading) string {
-	if len(all) == 0 {
-		return ""
-	}
-	low, high := slices.MinFunc(all, byValue), slices.MaxFunc(all, byValue)
-	switch {
-	case len(all) == 1:
-		return fmt.Sprintf("%s is %s for %s.", subject, low.Text, low.Option)
-	case low.Text == high.Text:
-		return fmt.Sprintf("%s is %s in every case.", subject, low.Text)
-	}
-	return fmt.Sprintf("%s ranges from %s for %s to %s for %s.", subject, low.Text, low.Option, high.Text, high.Option)
-}
-
 func inQuotes(name string) string { return "“" + name + "”" }
 
 // chartTitle returns "shop: topic" for a chart of one service, and "Topic" if service is "".
@@ -224,7 +181,7 @@ func colorsLead(hasMarks bool) string {
 func focusColorsText(x *summary.Focused, service string, mission float64, hasMarks bool) string {
 	var sentences []string
 	if mission > 0 {
-		sentences = append(sentences, "Each box has its reliability over "+quantity.Period(mission)+
+		sentences = append(sentences, "A bare percentage is a reliability over "+quantity.Period(mission)+
 			"; that of a component assumes that it runs all the time.")
 	}
 	if x.Budget != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"nines/cmd/internal/output/chart"
@@ -34,7 +35,6 @@ func largestCauses(d Design, names *summary.Names, limit int) *chart.Table {
 	g := &chart.Table{Caption: causesCaption(d, names)}
 	g.Shorter = func(n int) *chart.Table { return largestCauses(d, names, max(1, n-1)) }
 	var ranked []reading
-	hasPartial := false
 	for _, r := range names.CompareCauses([]*model.Explanation{x}, limit) {
 		cause := r.Causes[0]
 		if r.Rest > 0 && cause.Share < minBarShare {
@@ -46,23 +46,16 @@ func largestCauses(d Design, names *summary.Names, limit int) *chart.Table {
 		case r.Rest > 0:
 			bar.Tone = chart.Neutral
 		case singles > 0:
-			bar.Tone = chart.Primary
-			g.Tones = singlePointTones
-			if failing > 0 && failing < 1-model.UpTolerance {
-				bar.Text += " *"
-				hasPartial = true
-			}
+			markSinglePoint(g, &bar, failing)
 			if all := len(cause.Entries); singles < all {
 				g.Caption = g.WithNote(fmt.Sprintf("Single points of failure in %s: %d of %d.", inQuotes(r.Label), singles, all))
 			}
 		}
 		if r.Rest == 0 {
-			ranked = append(ranked, reading{Option: r.Phrase, Value: bar.To, Text: amount})
+			share := simulatedShare(d, cause)
+			ranked = append(ranked, reading{Option: r.Phrase, Value: cause.Share, Low: share.Low, High: share.High, Text: amount})
 		}
 		g.Rows = append(g.Rows, chart.Row{Name: r.Label, Bars: []chart.Bar{bar}})
-	}
-	if hasPartial {
-		g.Caption = g.WithNote("A cause with * fails only some requests by itself.")
 	}
 	g.Finding = rankingFinding("largest cause", ranked)
 	if d.Focused != nil && x.Budget == nil {
@@ -76,10 +69,53 @@ func largestCauses(d Design, names *summary.Names, limit int) *chart.Table {
 	return g
 }
 
+// simulatedShare returns the share of a cause with its confidence interval. It is zero unless the cause is simulated.
+func simulatedShare(d Design, c summary.Cause) model.Estimate {
+	switch {
+	case !c.Simulated() || c.Down == 0:
+		return model.Estimate{}
+	case d.Focused != nil:
+		return d.Focused.ShareOf(c.Entries...)
+	}
+	return model.Estimate{Value: c.Share, Low: c.Share * c.Low / c.Down, High: c.Share * c.High / c.Down}
+}
+
+// markSinglePoint gives bar the color of a single point of failure, which fails the given share of the requests.
+func markSinglePoint(g *chart.Table, bar *chart.Bar, failing float64) {
+	const partialNote = "A cause with * fails only some requests by itself."
+	bar.Tone = chart.Primary
+	g.Tones = singlePointTones
+	if failing > 0 && failing < 1-model.UpTolerance {
+		bar.Text += " *"
+		if !strings.Contains(g.Below, partialNote) {
+			g.Caption = g.WithNote(partialNote)
+		}
+	}
+}
+
+// triggerNote says which member of a redundant group an outage counts for.
+func triggerNote(sys *model.System) string {
+	note := "In a redundant group, the trigger is the last member to fail"
+	switch {
+	case slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return summary.FailsOverSlowly(&n) }):
+		note += ", or one whose failover takes time"
+	case hasUnsureFailover(sys):
+		note += ", or one whose spare fails to start"
+	}
+	return note + "."
+}
+
+func hasUnsureFailover(sys *model.System) bool {
+	return slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Waiting != nil && n.Waiting.Succeeds.Q > 0 })
+}
+
 func causesCaption(d Design, names *summary.Names) chart.Caption {
 	x := d.Explanation
 	if d.Focused != nil {
 		k := focusCaption(names, d)
+		if hasUnsureFailover(d.System) {
+			k = k.WithNote(triggerNote(d.System))
+		}
 		if d.Focused.Focus.AmountHead() != "" && !d.Focused.IsRough() {
 			k = k.WithNote("The share of each cause is in parentheses.")
 		}
@@ -97,7 +133,7 @@ func causesCaption(d Design, names *summary.Names) chart.Caption {
 	if total.slo.exists() {
 		k = k.WithNote("The " + total.slo.allowance() + ".")
 	}
-	return k.WithNote(longRunNote(d))
+	return k.WithNote(summary.NestedFailoverNote(d.System, x.Result)).WithNote(longRunNote(d))
 }
 
 // focusCaption returns the caption for the causes of another loss than the downtime.

@@ -22,6 +22,11 @@ type comparedBar struct {
 	write       func(summary.Cause) string // the amount of some of the causes
 }
 
+func byTotal(a, b comparedBar) int { return cmp.Compare(a.Total, b.Total) }
+
+// farthestLine is the multiple of the longest bar beyond which the line for a limit would squeeze the bars.
+const farthestLine = 1.5
+
 // Comparison returns a chart with a bar for the downtime of each design, which is split by the causes in its results. It
 // shows the ComparedServices. Some availability must be known.
 func Comparison(list []Design, selected []string) *chart.Stacks {
@@ -35,9 +40,10 @@ func Comparison(list []Design, selected []string) *chart.Stacks {
 		k.Finding = shown[i].finding(len(shown) > 1)
 	}
 	if changed := lists.Filter(others, section.varies); len(changed) > 0 {
-		k = k.WithNote("Other services that change: " + labelsOf(changed) + ".")
+		k = k.WithNote("Other main services that change: " + labelsOf(changed) + ".")
 	}
-	k = k.WithNote(longRunNote(list...))
+	first := shown[0].outcomes[0]
+	k = k.WithNote(summary.NestedFailoverNote(first.system, first.result)).WithNote(longRunNote(list...))
 	k.Source = longRunSource(list...)
 
 	var bars []comparedBar
@@ -188,10 +194,9 @@ func (s section) bar(o outcome, causes []model.Cost, tally string) comparedBar {
 	if len(causes) == 0 && bar.Total > 0 {
 		bar.Heading = append(bar.Heading, chart.Phrase{Text: "causes unknown"})
 	}
-	const farthest = 1.5 // times the longest bar; a line beyond that would squeeze the bars
 	switch budget := o.slo.budget(); {
 	case !o.slo.exists():
-	case budget.Value <= farthest*slices.MaxFunc(s.outcomes, byDowntime).downtime.Value:
+	case budget.Value <= farthestLine*slices.MaxFunc(s.outcomes, byDowntime).downtime.Value:
 		bar.Limit = chart.Mark{Name: o.slo.allowance(), At: budget.Value}
 	case o.design != s.outcomes[0].design && o.slo == s.outcomes[0].slo:
 	case !o.isAboutSLO || o.slo.isPercentage(): // Otherwise the verdict gives the time.
@@ -293,12 +298,22 @@ func focusComparison(list []Design, names *summary.Names) *chart.Stacks {
 		bar.Heading = append(bar.Heading, changedVerdicts(list[0].Story, d.Story, outcome{})...)
 		if v, known := x.Measured(); known {
 			bar.Total = x.Amount()
-			values = append(values, reading{Option: inQuotes(d.Name), Value: v.Value, Text: measuredText(x)})
+			values = append(values, readingOf(inQuotes(d.Name), v, measuredText(x)))
+			if limits := limitsOver(d.System, x.Target.Name, v); len(limits) > 0 {
+				strictest := strictestLimit(limits)
+				bar.Limit = chart.Mark{Name: "the most that " + inQuotes(strictest.text) + " allows", At: x.Focus.AmountOf(strictest.bound)}
+			}
 		}
 		if x.Budget == nil && x.Down != 0 {
 			bar.Heading = append(bar.Heading, chart.Phrase{Text: "causes unknown"})
 		}
 		bars = append(bars, bar)
+	}
+	longest := slices.MaxFunc(bars, byTotal).Total
+	for i := range bars {
+		if bars[i].Limit.At > farthestLine*longest {
+			bars[i].Limit = chart.Mark{}
+		}
 	}
 	length := summary.Focus{Measure: focus.Measure}.AmountName() // The periods may differ.
 	k = k.WithNote("The bars show " + length + ", so a shorter bar is better.")
@@ -359,7 +374,7 @@ func stacked(k chart.Caption, bars []comparedBar, names *summary.Names) *chart.S
 			return stacked(k.WithNote(notShown(len(lists.UniqueBy(bars[cut:], serviceOf)), "service")+"."), bars[:cut], names)
 		}
 		sorted := lists.Group(bars, serviceOf)[0]
-		slices.SortStableFunc(sorted[1:], func(a, b comparedBar) int { return cmp.Compare(a.Total, b.Total) })
+		slices.SortStableFunc(sorted[1:], byTotal)
 		return stacked(k.WithNote(notShown(len(sorted)-n, "option")+"."), sorted[:n], names)
 	}
 	return g

@@ -61,9 +61,6 @@ func Cost(list []Design) *chart.Table {
 	if unpriced != nil {
 		g.Caption = g.WithNote("There is no price for " + lists.Or(lists.Few(lists.Unique(unpriced), maxNames)) + ".")
 	}
-	for _, note := range summary.VerdictNotes(options, model.Undecided, maxNames) {
-		g.Caption = g.WithNote(note)
-	}
 	var drawn []limit
 	var limited []Design
 	for i, d := range list {
@@ -103,7 +100,7 @@ func Cost(list []Design) *chart.Table {
 			meets = "is known to meet"
 		}
 		g.Finding = "The cheapest option is " + cheapest.Name + ", at " + cheapest.CostText(currency) +
-			", but none " + meets + " all requirements."
+			", but none " + meets + " all requirements." + cheapest.SameCost(options)
 	default:
 		g.Finding = summary.CheapestFinding(options, best, service, currency)
 		g.Rows[best].Bold = true

@@ -32,7 +32,7 @@ func SimulatedLifetime(d Design, r *model.Result) *chart.Distribution {
 	return g
 }
 
-const outageSubtitle = "Share of outages that last longer than each length."
+const outageSubtitle = "A curve gives the share of outages that last longer than each length."
 
 // Outages returns a chart of the simulated outage lengths of r: the share of outages that last longer than each
 // length, and a histogram.
@@ -109,9 +109,13 @@ func Downtime(d Design, r *model.Result) *chart.Distribution {
 			g.BinNote += " (red: misses the SLO)"
 		}
 	}
+	isAverageSLO := g.Limit > 0 && budgets[0].slo == averageSLO(d.System, r.Target.Name)
 	switch {
 	case isProrated:
 		g.Finding = fmt.Sprintf("%s uses its error budget faster than its %s allows in %s %s.",
+			service, budgets[0].slo.name(), howManyOf(budgets[0].missed), periods)
+	case isAverageSLO && sloStatus(d.Story.About(r.Target.Name), r.Target.Name) == model.Pass:
+		g.Finding = fmt.Sprintf("%s meets its %s on average, and misses it in %s %s.",
 			service, budgets[0].slo.name(), howManyOf(budgets[0].missed), periods)
 	case len(budgets) > 0 && budgets[0].isOwn:
 		g.Finding = fmt.Sprintf("%s misses its %s in %s %s.",
@@ -197,12 +201,12 @@ func DowntimeCurves(list []Design, first *chart.Distribution) *chart.Curves {
 		w := &r.Spread.Windows[0]
 		spreads = append(spreads, &w.Downtime)
 		high := percentile(&w.Downtime, 0.9)
-		downtimes = append(downtimes, reading{Option: inQuotes(d.Name), Value: high.Value, Text: downtimeQuantileText(high)})
+		downtimes = append(downtimes, simulatedReading(d, high, downtimeQuantileText(high)))
 		if windowSLO(d.System, r.Target.Name, w.Length).exists() {
 			b := windowBudgets(w, d.System, r.Target.Name)[0]
 			marks = append(marks, chart.Mark{Name: b.label(), At: b.downtime, Main: true})
 			text := howManyOf(b.missed) + " " + periodsName(w.Length)
-			misses = append(misses, reading{Option: inQuotes(d.Name), Value: b.missed.Value, Text: text})
+			misses = append(misses, simulatedReading(d, b.missed, text))
 		}
 	}
 	g := &chart.Curves{X: first.X, XMarks: lists.Unique(marks)}
@@ -225,31 +229,17 @@ func OutageCurves(list []Design, first *chart.Distribution) *chart.Curves {
 	for _, d := range list {
 		marks = append(marks, recoveryMarks(d.System, d.Results[0].Target.Name)...)
 		spreads = append(spreads, d.Results[0].Spread.Outage)
-		medians = append(medians, quantileReading(d, percentile(d.Results[0].Spread.Outage, 0.5)))
+		median := percentile(d.Results[0].Spread.Outage, 0.5)
+		medians = append(medians, simulatedReading(d, median, quantileText(median)))
 	}
 	g := &chart.Curves{Caption: chart.Caption{Head: first.Head, Below: outageSubtitle}, X: first.X, XMarks: lists.Unique(marks)}
 	addSurvivals(g, list, spreads)
 	g.Finding = rangeFinding("The median outage", medians)
-	if shares := recoveredShares(list); len(shares) == len(list) && len(g.XMarks) == 1 {
+	rto := firstLimitOn(list[0].Story, list[0].Results[0].Target.Name, model.Recovered)
+	if shares := requiredReadings(list, rto); shares != nil && len(g.XMarks) == 1 {
 		g.Finding = rangeFinding("The share of outages that end within the RTO", shares)
 	}
 	return g
-}
-
-// recoveredShares returns the values behind the verdicts on the RTO.
-func recoveredShares(list []Design) (shares []reading) {
-	for _, d := range list {
-		for _, v := range d.Story.About(d.Results[0].Target.Name).Verdicts {
-			if v.Requirement.Measure == model.Recovered && v.Value != nil {
-				shares = append(shares, reading{Option: inQuotes(d.Name), Value: v.Value.Value, Text: quantity.InProse(*v.Value)})
-			}
-		}
-	}
-	return shares
-}
-
-func quantileReading(d Design, q model.Estimate) reading {
-	return reading{Option: inQuotes(d.Name), Value: q.Value, Text: quantileText(q)}
 }
 
 // addSurvivals adds the survival function of each design to g. spreads[i] belongs to list[i].

@@ -52,9 +52,10 @@ func Importance(list []Design, measure string, valueIn func(*model.Importance) f
 	g.Below = importanceSubtitles[measure]
 	g.Source = longRunSource(list...)
 	if x := list[0].Focused; x != nil {
-		g.Below = "Each component's share in the causes of " + x.Focus.Noun() + ". " +
-			"In a redundant group, the last member to fail is the trigger."
+		g.Below = "Each component's share in the causes of " + x.Focus.Noun() + ". " + triggerNote(list[0].System)
 		g.Source = focusCaption(names, list...).Source
+	} else if mission := list[0].Explanation.At; mission > 0 {
+		g.Caption = g.WithNote("Nothing is repaired, so downtime means the chance of being down after " + quantity.Period(mission) + ".")
 	}
 	scale, unit := 100.0, " %"
 	if measure == "raw" || measure == "rrw" || measure == "birnbaum" {
@@ -98,21 +99,21 @@ func Importance(list []Design, measure string, valueIn func(*model.Importance) f
 		row := chart.Row{Name: groupLabel(group, names)}
 		for _, copies := range lists.Group(group, func(r ranked) int { return r.design }) {
 			r := copies[len(copies)/2] // the median
+			estimate := r.value
 			if r.value.Bounded {
 				simulated = append(simulated, summary.Shown{Value: r.value})
 				r.value = withoutNarrowRange(r.value)
 			}
 			bar := chart.Bar{To: r.value.Value / scale, Text: quantity.InProse(r.value) + unit, Tone: chart.Secondary, Facet: r.design}
-			cause := model.Cost{Name: r.event.Name, Cause: r.event.Cause}
-			if singles, _ := summary.CountSinglePoints(list[r.design].Explanation, cause); singles > 0 {
-				bar.Tone = chart.Primary
-				g.Tones = singlePointTones
-			}
 			if r.design == 0 {
-				first = append(first, reading{Option: row.Name, Value: bar.To, Text: bar.Text})
+				first = append(first, readingOf(row.Name, estimate, bar.Text))
 			}
 			if len(list) == 1 && list[0].Focused != nil && len(copies) > 1 { // These shares add up.
 				bar.Text += " (together about " + summary.WholePercent(sumOf(copies)/scale) + ")"
+			}
+			cause := model.Cost{Name: r.event.Name, Cause: r.event.Cause}
+			if singles, failing := summary.CountSinglePoints(list[r.design].Explanation, cause); singles > 0 {
+				markSinglePoint(&g, &bar, failing)
 			}
 			row.Bars = append(row.Bars, bar)
 		}

@@ -114,13 +114,31 @@ func limitsOn(sys *model.System, service string, m model.Measure) (limits []limi
 	return limits
 }
 
+// firstLimitOn returns the requirement of a service with the worst verdict on one of the measures, or nil.
+func firstLimitOn(story summary.Story, service string, measures ...model.Measure) *model.Requirement {
+	for _, v := range story.Verdicts {
+		q := v.Requirement
+		if story.System.Targets[q.Target].Name == service && q.Survives == nil && slices.Contains(measures, q.Measure) {
+			return q
+		}
+	}
+	return nil
+}
+
+// share writes a limit on a probability.
+func (l limit) share() string {
+	return quantity.ShortShare(model.Prob{P: l.bound.Value, Q: l.bound.Complement.Value})
+}
+
+// deadline names the time at which a limit on the reliability applies.
+func (l limit) deadline() string { return l.share() + " required at " + quantity.Period(l.bound.At) }
+
 // addReliabilityLimits marks the reliability that a service must have, and the time at which it must have it.
 func addReliabilityLimits(g *chart.Curves, sys *model.System, c Course) {
 	for _, l := range limitsOn(sys, c.Target.Name, model.Reliability) {
 		if l.bound.At <= c.End() || quantity.Same(l.bound.At, c.End()) {
-			period := quantity.Period(l.bound.At)
 			g.Marks = lists.Unique(append(g.Marks, chart.Mark{Name: l.text, At: l.bound.Complement.Value}))
-			g.XMarks = lists.Unique(append(g.XMarks, chart.Mark{Name: "required at " + period, At: l.bound.At}))
+			g.XMarks = lists.Unique(append(g.XMarks, chart.Mark{Name: l.deadline(), At: l.bound.At}))
 		}
 	}
 }
@@ -128,8 +146,7 @@ func addReliabilityLimits(g *chart.Curves, sys *model.System, c Course) {
 // recoveryMarks marks the time within which the outages of a service must end.
 func recoveryMarks(sys *model.System, service string) (marks []chart.Mark) {
 	for _, l := range limitsOn(sys, service, model.Recovered) {
-		share := quantity.ShortShare(model.Prob{P: l.bound.Value, Q: l.bound.Complement.Value})
-		name := "RTO " + quantity.Period(l.within) + ", for " + share + " of outages"
+		name := "RTO " + quantity.Period(l.within) + ", for " + l.share() + " of outages"
 		marks = append(marks, chart.Mark{Name: name, At: l.within, Main: true})
 	}
 	return marks
@@ -147,8 +164,8 @@ func recoveryVerdict(story summary.Story, service string) string {
 	return ""
 }
 
-// outageVerdict returns a sentence on the first limit on the outages of a service, for a chart of another measure than
-// that limit has. It is "" if the service has an SLO or a miss, because the chart then leads with those.
+// outageVerdict returns a sentence on the first limit on the outages of a service, with its value unless that is
+// drawn. It is "" if the service has an SLO or a miss, because the chart then leads with those.
 func outageVerdict(d Design, service string, drawn model.Measure) string {
 	story := d.Story.About(service)
 	if averageSLO(d.System, service).exists() || story.Status() == model.Fail {
@@ -156,6 +173,9 @@ func outageVerdict(d Design, service string, drawn model.Measure) string {
 	}
 	for _, v := range story.Verdicts {
 		focus := summary.FocusOn(v.Requirement)
+		if focus.IsSet() && focus.Measure == drawn && v.Status == model.Pass {
+			return inQuotes(story.TextOf(v.Requirement)) + " is met."
+		}
 		if focus.IsSet() && focus.Measure != drawn && v.Value != nil {
 			value := summary.AfterText(*v.Value)
 			if quantity.FormOf(*v.Value) == quantity.Quiet { // The last line gives only the accuracy of what is drawn.
@@ -180,8 +200,7 @@ func addLifetimeLimits(g *chart.Distribution, sys *model.System, service string)
 		add("required mean: "+quantity.Period(l.bound.Value), l.bound.Value)
 	}
 	for _, l := range limitsOn(sys, service, model.Reliability) {
-		share := quantity.ShortShare(model.Prob{P: l.bound.Value, Q: l.bound.Complement.Value})
-		add(share+" required at "+quantity.Period(l.bound.At), l.bound.At)
+		add(l.deadline(), l.bound.At)
 	}
 }
 

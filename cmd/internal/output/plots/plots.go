@@ -217,16 +217,23 @@ func Alert(list []Design, topics ...model.Measure) string {
 		slices.SortStableFunc(story.Verdicts, func(v, w model.Verdict) int { return trueFirst(isTopic(v), isTopic(w)) })
 		return verdict.Misses(story, timeText)
 	}
-	var options []summary.Option
+	return verdict.Among(leadOptions(list), model.Fail, maxNames)
+}
+
+// Doubt names the undecided requirements, which a reader of the Alert would take to be met.
+func Doubt(list []Design) string { return verdict.Among(leadOptions(list), model.Undecided, maxNames) }
+
+func leadOptions(list []Design) (options []summary.Option) {
 	for _, d := range list {
 		options = append(options, d.Story.Option(inQuotes(d.Name), d.Story.Lead))
 	}
-	return verdict.MissesAmong(options, maxNames)
+	return options
 }
 
 // WithVerdicts adds all misses of the story to the caption of a blast radius. covering has the verdicts on the pictured
 // failure. Its misses come first, and the requirements that it meets are named.
 func WithVerdicts(k chart.Caption, story, covering summary.Story) chart.Caption {
+	k.Doubt = Doubt([]Design{{Story: story}})
 	requirement := func(v model.Verdict) *model.Requirement { return v.Requirement }
 	story.Verdicts = lists.UniqueBy(slices.Concat(covering.Missed(), story.Missed()), requirement)
 	k.Alert = Alert([]Design{{Story: story}})

@@ -175,7 +175,7 @@ func (s section) finding(namesService bool) string {
 	}
 	rank := "is the most available"
 	switch {
-	case len(s.outcomes) == 2 && winner.status == model.Fail && rival.status != model.Fail:
+	case len(s.outcomes) == 2 && (winner.misses > 0 || winner.status == model.Undecided):
 		rank = "is more available"
 	case len(s.outcomes) == 2:
 		rank = "is better"

@@ -106,7 +106,7 @@ func (s *Sweep) Chart() *chart.Curves {
 	for _, l := range lists.UniqueBy(all, func(l series) string { return l.name }) {
 		marks = append(marks, s.requirementMarks(l)...)
 	}
-	g.Finding = s.finding(subject, names.Phrase(subject.name)) + undecidedFinding(subject.service.Options)
+	g.Finding = s.finding(subject, names.Phrase(subject.name))
 	if !twoParams {
 		g.XMarks = s.verticalMarks(all, subject)
 		// The finding on the cheapest option is long enough by itself.
@@ -234,16 +234,18 @@ func (s *Sweep) placeOf(slo objective) (at float64, showsSLO bool) {
 	return 0, false
 }
 
-func (l series) line(marksCheapest bool) chart.Line {
+func (l series) line(isSubject bool) chart.Line {
 	line := chart.Line{Name: l.label}
 	for _, step := range l.steps {
 		line.Points = append(line.Points, step.point)
 		switch {
 		case step.isMissed:
 			line.Missed = append(line.Missed, step.point)
-		case step.Status == model.Undecided || step.Status == model.Fail:
+		case step.Status == model.Fail || isSubject && step.MissesOthers():
 			line.Unmet = append(line.Unmet, step.point)
-		case step.isCheapest && marksCheapest:
+		case step.Status == model.Undecided:
+			line.Undecided = append(line.Undecided, step.point)
+		case step.isCheapest && isSubject:
 			line.Cheapest = append(line.Cheapest, step.point)
 		}
 	}

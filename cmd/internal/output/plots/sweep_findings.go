@@ -14,8 +14,8 @@ import (
 
 // This file finds what a sweep shows: where the requirements are met, and where a further change stops helping.
 
-// finding says with which values the service of l meets its requirements. If there are none, or if the alert says
-// that every value misses them, it gives the range of the measure.
+// finding says with which values the service of l meets its requirements. If no value is known to, it
+// gives the range of the measure.
 func (s *Sweep) finding(l series, label string) string {
 	options := l.service.Options
 	first, last, isRange := l.passingRange()
@@ -24,34 +24,21 @@ func (s *Sweep) finding(l series, label string) string {
 		return summary.CheapestFinding(options, l.service.Cheapest, label, s.Currency)
 	case len(s.Params) == 1 && isRange && first < last:
 		return label + " meets its " + options[0].Goal + " with " + l.steps[first].Name + " to " + l.steps[last].written + "."
-	case slices.ContainsFunc(options, func(o summary.Option) bool { return o.HasGoal() && o.Status != model.Fail }):
+	case slices.ContainsFunc(options, func(o summary.Option) bool { return o.Status == model.Pass }):
 		return summary.OptionsFinding(options, label)
 	}
 	var all []reading
 	for _, o := range options {
 		if v, known := o.Result.Find(s.Measure); known && quantity.Finite(v.Value) {
-			r := reading{Option: o.Name, Value: v.Value, Text: valueText(v)}
-			if s.Measure.NearOne() {
-				r.Value = -v.Complement.Value
-			}
-			all = append(all, r)
+			all = append(all, readingOf(o.Name, v, valueText(v)))
 		}
 	}
-	return rangeFinding(label, all)
-}
-
-// undecidedFinding returns a space and a sentence that names the undecided options, or "" if there are none.
-func undecidedFinding(options []summary.Option) string {
-	var names []string
-	for _, o := range options {
-		if o.Status == model.Undecided {
-			names = append(names, o.Name)
-		}
+	text := rangeFinding(label, all)
+	allMiss := len(lists.Filter(options, summary.Option.Misses)) == len(options)
+	if missesDiffer := len(summary.VerdictNotes(options, model.Fail, len(options))) > 1; allMiss && missesDiffer {
+		text += " No option meets all requirements."
 	}
-	if names == nil {
-		return ""
-	}
-	return " The verdict is undecided with " + lists.And(lists.Few(names, maxNames)) + "."
+	return text
 }
 
 // passingRange returns the first and the last step that meet the SLO. isRange is true if all steps between them meet
@@ -102,6 +89,9 @@ func (s *Sweep) crossings(l series) (marks []chart.Mark) {
 		return nil
 	}
 	goal := l.steps[first].Goal
+	if goal != summary.SLOGoal && slices.ContainsFunc(l.steps, sweepStep.MissesOthers) {
+		goal = "its own " + goal
+	}
 	if first == last {
 		return []chart.Mark{l.steps[first].mark(goal + " met at")}
 	}

@@ -49,6 +49,19 @@ func sweepOf(relativeError float64, down ...float64) *chart.Curves {
 	return s.Chart()
 }
 
+func TestUnmetPointsAreMarked(t *testing.T) {
+	var othersMiss sweepStep
+	othersMiss.Status = model.Pass
+	othersMiss.AddVerdict("db.rpo <= 1m", model.Fail)
+	l := series{steps: []sweepStep{othersMiss}}
+	for _, status := range []model.Status{model.Pass, model.Undecided, model.Fail} {
+		l.steps = append(l.steps, sweepStep{Option: summary.Option{Status: status}})
+	}
+	if got := l.line(true /* isSubject */); len(got.Unmet) != 2 || len(got.Undecided) != 1 {
+		t.Errorf("got %+v, want two unmet points and an undecided one", got)
+	}
+}
+
 func TestSweepMarks(t *testing.T) {
 	for i, c := range []struct {
 		chart *chart.Curves
@@ -87,7 +100,7 @@ func TestSweepIsScaledToItsLines(t *testing.T) {
 
 func TestSweepShowsUndecidedPoints(t *testing.T) {
 	g := sweepOf(0.05, 5, 10, 20)
-	if len(g.Lines[0].Unmet) != 1 || !strings.Contains(g.Finding, "undecided") {
+	if len(g.Lines[0].Undecided) != 1 || !strings.Contains(g.Finding, "is known to meet") {
 		t.Errorf("got %+v and %q", g.Lines, g.Finding)
 	}
 }

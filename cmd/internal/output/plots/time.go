@@ -76,6 +76,9 @@ func OverTime(list []Design, m model.Measure, courses []Course, fixedEnd bool) *
 	if m == model.Reliability {
 		g.Head = chartTitle(service, "reliability over time")
 		g.Below = survivalSubtitle
+		if len(list) > 1 && service != "" {
+			g.Finding = cmp.Or(requiredFinding(list, courses[0].Target.Name), g.Finding)
+		}
 		g.Finding = notCountingUntimed(g.Finding, list, courses)
 		if len(courses) == 1 {
 			g.Finding = strings.TrimSpace(g.Finding + " " + outageVerdict(list[0], courses[0].Target.Name, m))

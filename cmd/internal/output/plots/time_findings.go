@@ -122,6 +122,27 @@ func availabilityFinding(subject string, c Course, slo objective) string {
 	return text + ", against an SLO of " + slo.level() + "."
 }
 
+// requiredFinding compares the designs by the MTTF or the reliability that a service must have. It is "" without one.
+func requiredFinding(list []Design, service string) string {
+	q := firstLimitOn(list[0].Story, service, model.MTTF, model.Reliability)
+	all := requiredReadings(list, q)
+	switch {
+	case all == nil:
+		return ""
+	case q.Measure == model.MTTF:
+		return rangeFinding("The mean time to failure", all)
+	}
+	period := func(d Design) float64 { return cmp.Or(q.At, d.System.Mission) }
+	if len(lists.UniqueBy(list, period)) > 1 {
+		return ""
+	}
+	return survivalFinding(period(list[0]), all)
+}
+
+func survivalFinding(period float64, all []reading) string {
+	return rangeFinding("The chance of no outage within "+curveTime(period), all)
+}
+
 // courseFinding returns the finding of a chart over time. It compares the median times to failure if all are known, and
 // otherwise the outcomes of the designs. Among services, it describes the worst.
 // lines has the name and the SLO of each course.
@@ -138,7 +159,7 @@ func courseFinding(m model.Measure, courses []Course, lines []lineSLO, comparesD
 	if m != model.Reliability && comparesDesigns && !slices.ContainsFunc(courses, func(c Course) bool { return c.LongRun == nil }) {
 		var all []reading
 		for i, c := range courses {
-			all = append(all, reading{Option: subject(i), Value: -c.LongRun.Complement.Value, Text: curveText(*c.LongRun)})
+			all = append(all, readingOf(subject(i), *c.LongRun, curveText(*c.LongRun)))
 		}
 		return rangeFinding("The long-run availability", all)
 	}
@@ -166,9 +187,9 @@ func courseFinding(m model.Measure, courses []Course, lines []lineSLO, comparesD
 	if end := courses[0].End(); comparesDesigns && !slices.ContainsFunc(courses, func(c Course) bool { return c.End() != end }) {
 		var all []reading
 		for i, c := range courses {
-			all = append(all, reading{Option: subject(i), Value: -c.outcome().Complement.Value, Text: curveText(c.outcome())})
+			all = append(all, readingOf(subject(i), c.outcome(), curveText(c.outcome())))
 		}
-		return rangeFinding("The chance of no outage within "+curveTime(end), all)
+		return survivalFinding(end, all)
 	}
 	return reliabilityFinding(subject(worst), courses[worst].Values)
 }

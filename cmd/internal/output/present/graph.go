@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/graph"
 	"nines/cmd/internal/output/plots"
-	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -44,6 +42,11 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 		selected = []string{name}
 		headline = selected
 	}
+	down, err := fullNames(a.System, opts.Down)
+	if err != nil {
+		return nil, chart.Caption{}, err
+	}
+	opts.Down = down
 	subject, omission, err := graphSubject(ctx, a, selected, headline, opts)
 	if err != nil {
 		return nil, chart.Caption{}, err
@@ -101,9 +104,11 @@ func Graph(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (*graph.
 		// Readers would take the picture to be about the whole model, or about the service with the miss.
 		caption.Head += ": " + g.Caused + " of " + summary.NamesIn(a.System).Label(x[0].Target.Name)
 	}
+	caption.Finding = g.Finding
 	caption.Below = cmp.Or(caption.Below, omission)
 	if opts.NamesMisses {
-		caption.Alert = plots.Alert([]plots.Design{{Story: story}})
+		drawn := []plots.Design{{Story: story}}
+		caption.SetVerdicts(plots.Alert(drawn), plots.Doubt(drawn))
 	}
 	return g, caption, nil
 }
@@ -166,11 +171,7 @@ func graphSubject(
 	ctx context.Context, a *analyze.Analyzer, selected, headline []string, opts GraphOptions,
 ) (s *graph.Subject, omission string, err error) {
 	sys := a.System
-	s = &graph.Subject{System: sys}
-	s.Down, err = namedParts(sys, opts.Down)
-	if err != nil {
-		return nil, "", err
-	}
+	s = &graph.Subject{System: sys, Down: namedParts(sys, opts.Down)}
 	for _, t := range sys.Targets {
 		if selected == nil || slices.Contains(selected, t.Name) {
 			s.Targets = append(s.Targets, t)
@@ -201,31 +202,6 @@ func graphSubject(
 	others, err := a.Availabilities(ctx, drawnNodes(s), headline)
 	s.Results = append(s.Results, others...)
 	return s, omission, err
-}
-
-// namedParts returns the indexes of the named components and failure domains. The name of an array means all members.
-// It returns an error for a name that matches nothing.
-func namedParts(sys *model.System, names []string) ([]int, error) {
-	var parts []int
-	for _, name := range names {
-		before := len(parts)
-		var known []string
-		for i := range sys.Parts {
-			p := &sys.Parts[i]
-			if p.Kind == model.Partition {
-				continue
-			}
-			known = append(known, p.Name)
-			if p.Name == name || strings.HasPrefix(p.Name, name+"[") {
-				parts = append(parts, i)
-			}
-		}
-		if len(parts) == before {
-			return nil, failure.Invalid(failure.DidYouMean(name, known),
-				"`--down %s` does not name a component or failure domain of the model.", name)
-		}
-	}
-	return parts, nil
 }
 
 // partUnavailability returns a function that gives the probability that a component is down, and whether it is known.

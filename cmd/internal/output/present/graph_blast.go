@@ -87,6 +87,9 @@ func bestConsequence(v model.Verdict, blame graph.Blame) (before, after string) 
 		if blame.AtPeak {
 			after = " at peak" + after
 		}
+		if v.Failover != nil && v.Failover.Certain {
+			after += ", and more until a failover"
+		}
 		return "fails " + summary.FailingShare(share) + " of the requests to ", after
 	case v.Failover == nil:
 		return "leaves ", " up"

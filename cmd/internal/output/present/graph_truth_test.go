@@ -173,7 +173,7 @@ func TestCopiesAreMarkedByTheirTotal(t *testing.T) {
 			service api { runs 2 of pod x 3 in zone  needs db }
 		}
 		standby site { region.api detect 2m switch 15m }
-		service s { needs cdn, site  deploys 1/w bad 2% detect 5m rollback 10m }`, "s")
+		service s { needs cdn, site  deploys 1/w bad 1.3% detect 5m rollback 10m }`, "s")
 	g, _ := p.diagram(t.Context(), DependsView)
 	if db := p.box(g, "region[1].db"); !db.Marked || !strings.Contains(fmt.Sprint(db.Lines), "all copies") {
 		t.Errorf("got %+v", db)

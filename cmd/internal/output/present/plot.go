@@ -160,7 +160,7 @@ func (p *plot) draw(ctx context.Context) (chart.Picture, error) {
 	if err != nil {
 		return nil, err
 	}
-	picture.SetAlert(plots.Alert(p.designs(), topics[p.Kind]...))
+	picture.SetVerdicts(plots.Alert(p.designs(), topics[p.Kind]...), plots.Doubt(p.designs()))
 	return picture, nil
 }
 
@@ -431,10 +431,14 @@ func (p *plot) drawDistribution(ctx context.Context) (chart.Picture, error) {
 		}
 		v.Simulation = chartSimulation(found.Simulation)
 		v.Results = found.Results
-		if p.Kind == outagesKind {
-			if v.Story, err = v.analysis.StoryWithValues(ctx, model.Recovered); err != nil {
-				return nil, err
-			}
+		switch p.Kind {
+		case outagesKind:
+			v.Story, err = v.analysis.StoryWithValues(ctx, model.Recovered)
+		case downtimeKind:
+			v.Story, err = v.analysis.Story(ctx)
+		}
+		if err != nil {
+			return nil, err
 		}
 		r := &v.Results[0]
 		// Spread holds the simulated distributions. Each is missing if there were too few observations.

@@ -85,6 +85,17 @@ func TestBoxesHaveOneBasis(t *testing.T) {
 	}
 }
 
+func TestCoveredLossIsNotBlamed(t *testing.T) {
+	p := newPlotted(t, `component a, b, c { fails every 1y repair 1h }
+		service s { needs a  needs b or c }`, "s")
+	g, _ := p.diagram(t.Context(), DependsView, "a", "b")
+	for _, e := range g.Edges {
+		if to := g.Nodes[e.To].ID; e.Covered != (to != "a") {
+			t.Errorf("the edge to %s is %+v", to, e)
+		}
+	}
+}
+
 func TestBoxesOfFailover(t *testing.T) {
 	p := newPlotted(t, `component pod { fails every 20d repair 2m }
 		component pg { fails every 50d repair 1h }
@@ -98,13 +109,18 @@ func TestBoxesOfFailover(t *testing.T) {
 		service s { needs site }`, "s")
 	g, _ := p.diagram(t.Context(), DependsView, "region[1].zone[1]")
 	p.contains(fmt.Sprint(p.box(g, "region[1].api").Lines), "4 of 6 left", "because of locks")
+	if got := g.Blames[0].Failovers; !slices.Equal(got, []string{"site"}) {
+		t.Errorf("s waits for %q, but it leaves the database of the first region", got)
+	}
 	if slices.ContainsFunc(g.Edges, func(e graph.Edge) bool { return e.Label == "standby" }) {
 		t.Errorf("the active region is a standby: %+v", g.Edges)
 	}
 	g, _ = p.diagram(t.Context(), BlocksView)
 	p.contains(fmt.Sprint(p.box(g, "site itself").Lines), "top trigger: ")
-	for _, id := range []string{"region[1].db itself", "region[2].db itself"} {
-		p.contains(fmt.Sprint(p.box(g, id).Lines), "failover time")
+	for _, id := range []string{"region[1].db", "region[2].db"} { // Their replicas cause too little to get blocks.
+		p.contains(fmt.Sprint(p.box(g, id).Lines), "standby, pg × 2")
 	}
+	g, _ = p.diagram(t.Context(), DomainsView)
+	p.contains(fmt.Sprint(p.box(g, "cause site").Lines), "across failure domains", "top trigger: ")
 	p.contains(fmt.Sprint(p.draw(budgetKind).(*chart.Table).Rows), "Region failover (top trigger: ")
 }

@@ -70,6 +70,8 @@ func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture
 		if err := p.addLongRun(ctx, curves); err != nil {
 			return nil, err
 		}
+	} else if err := p.addStories(ctx); err != nil {
+		return nil, err
 	}
 	picture := plots.OverTime(p.designs(), m, curves, p.Mission > 0)
 	if omitted > 0 {

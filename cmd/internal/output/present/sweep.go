@@ -201,11 +201,12 @@ func setAxis(v *sweeps.Varied, log bool) {
 		_, err := dsl.Duration(text)
 		return err != nil
 	}
+	numbers, unit := ParseSameUnit(v.Written...)
 	if !slices.ContainsFunc(v.Written, isNotDuration) { // all values are durations
 		v.Axis.Of = chart.Time
+		v.Axis.Unit, _ = dsl.Duration("1" + unit) // 0 if the units differ
 		return
 	}
-	numbers, unit := ParseSameUnit(v.Written...)
 	if numbers == nil {
 		return
 	}

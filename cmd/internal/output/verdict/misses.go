@@ -52,12 +52,13 @@ func MissedTexts(s summary.Story) (texts []string) {
 	return texts
 }
 
-// MissesAmong is like Misses for several options. It names up to maxNames of those that miss a requirement.
-func MissesAmong(options []summary.Option, maxNames int) string {
+// Among lists the requirements that are missed, or else undecided, with some of the options. It names up to maxNames
+// options for each.
+func Among(options []summary.Option, status model.Status, maxNames int) string {
 	const maxSentences = 3
-	sentences := summary.VerdictNotes(options, model.Fail, maxNames)
+	sentences := summary.VerdictNotes(options, status, maxNames)
 	if len(sentences) > maxSentences {
-		sentences = append(sentences[:maxSentences-1], "Further requirements are missed too.")
+		sentences = append(sentences[:maxSentences-1], "Further requirements are "+StatusWord(status)+" too.")
 	}
 	return safe.Text(strings.Join(sentences, " "))
 }

@@ -81,20 +81,22 @@ func VerdictNotes(options []Option, status model.Status, maxNames int) []string 
 			names[text] = append(names[text], o.Name)
 		}
 	}
-	lead := "Missed with "
+	lead := "Missed"
 	if status == model.Undecided {
-		lead = "Not checked for "
+		lead = "Undecided"
 	}
 	total := len(lists.UniqueBy(options, func(o Option) string { return o.Name }))
 	optionsOf := func(text string) string {
 		own := lists.Unique(names[text])
 		switch {
-		case len(own) == total && total > 1:
-			return "every option"
+		case total == 1:
+			return ""
+		case len(own) == total:
+			return " with every option"
 		case len(own) > maxNames:
-			return fmt.Sprintf("%d of %d options", len(own), total)
+			return fmt.Sprintf(" with %d of %d options", len(own), total)
 		}
-		return lists.And(withParamOnce(own))
+		return " with " + lists.And(withParamOnce(own))
 	}
 	var notes []string
 	for _, same := range lists.Group(lists.Unique(texts), optionsOf) {
@@ -165,7 +167,22 @@ func CheapestFinding(options []Option, best int, service, currency string) strin
 	default:
 		subject += " that misses no requirement"
 	}
-	return fmt.Sprintf("%s %s %s, at %s.", subject, verb, chosen.Name, chosen.CostText(currency))
+	rivals := lists.Filter(options, func(o Option) bool { return o.Status == chosen.Status && !o.MissesOthers() })
+	return fmt.Sprintf("%s %s %s, at %s.", subject, verb, chosen.Name, chosen.CostText(currency)) + chosen.SameCost(rivals)
+}
+
+// SameCost returns a space and a sentence on the other options that cost as much as o, or "" if there are none.
+func (o Option) SameCost(options []Option) string {
+	same := lists.Filter(options, func(other Option) bool {
+		return other.Name != o.Name && quantity.Same(other.cost().Value, o.cost().Value)
+	})
+	switch len(same) {
+	case 0:
+		return ""
+	case 1:
+		return " The cost is the same with " + same[0].Name + "."
+	}
+	return fmt.Sprintf(" The cost is the same with %d other options.", len(same))
 }
 
 // OptionsFinding says with which options a service meets its requirements.

@@ -30,13 +30,25 @@ func (r *Improved) Chart(p *model.Plan) *chart.Table {
 	} else if p.Reached {
 		words.Assumed = append(words.Assumed, r.searchRemarks(p)...)
 	}
+	var others []string
+	for _, other := range r.Plans {
+		if other.Target.Name != p.Target.Name && (other.Steps != nil || !other.Reached) {
+			others = append(others, r.Names().Phrase(other.Target.Name))
+		}
+	}
+	if others != nil {
+		words.Assumed = append(words.Assumed, "Also short of a goal today, and not shown: "+model.JoinNames(others)+".")
+	}
 	g := plots.Plan(plots.Design{Source: r.Phrases(), System: r.System}, p, words)
 	if p.StillMissed != nil {
 		lead := "Missed with this plan: "
 		if len(p.Steps) == 0 {
 			lead = "Missed: "
 		}
-		g.SetAlert(lead + strings.Join(p.StillMissed, "; ") + ".")
+		g.Alert = lead + strings.Join(p.StillMissed, "; ") + "."
+	}
+	if p.MayStillMiss != nil {
+		g.Doubt = "Undecided with this plan: " + strings.Join(p.MayStillMiss, "; ") + "."
 	}
 	return g
 }

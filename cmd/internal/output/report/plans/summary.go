@@ -78,6 +78,9 @@ func (r *Improved) requirementRemarks(p *model.Plan) (sentences []string) {
 		quoted := report.QuotedRequirements(p.Obstacles)
 		sentences = append(sentences, "Another plan was ruled out, because it would break "+quoted+".")
 	}
+	if p.MayStillMiss != nil {
+		sentences = append(sentences, "With "+theChanges(p)+", the model may still miss "+report.QuotedRequirements(p.MayStillMiss)+".")
+	}
 	if p.AlsoMet != nil {
 		sentences = append(sentences, "With "+theChanges(p)+", the model also meets "+report.QuotedRequirements(p.AlsoMet)+".")
 	}

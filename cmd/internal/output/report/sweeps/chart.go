@@ -5,6 +5,7 @@ import (
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/plots"
+	"nines/model"
 )
 
 // Chart draws the first measure of the sweep against its first param. With two params, it shows only the main service
@@ -12,6 +13,7 @@ import (
 func (s *Sweep) Chart() *chart.Curves {
 	s = s.asShown()
 	misses := s.misses()
+	undecided := s.pointsWith(model.Undecided)
 	if measured := s.servicesWith(s.Measures[0]); s.Columns != nil && len(measured) > 0 {
 		s = s.withOnly(measured)
 	}
@@ -35,6 +37,6 @@ func (s *Sweep) Chart() *chart.Curves {
 		drawn.Services = append(drawn.Services, service)
 	}
 	g := drawn.Chart()
-	g.SetAlert(misses)
+	g.SetVerdicts(misses, undecided)
 	return g
 }

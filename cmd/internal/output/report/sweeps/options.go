@@ -70,9 +70,12 @@ func findVerdict(list []pointVerdict, service string) *pointVerdict {
 }
 
 // misses returns the first thing that the table and the chart say: which points miss which requirements.
-func (s *Sweep) misses() string {
+func (s *Sweep) misses() string { return s.pointsWith(model.Fail) }
+
+// pointsWith says which requirements have the given status at which points.
+func (s *Sweep) pointsWith(status model.Status) string {
 	const maxValues = 3
-	return verdict.MissesAmong(s.options(s.Lead), maxValues/max(1, len(s.Varied)))
+	return verdict.Among(s.options(s.Lead), status, maxValues/max(1, len(s.Varied)))
 }
 
 // pointName returns the values of the params at a point, as in "pods = 3 and zones = 2".
