@@ -51,13 +51,15 @@ func recount(fix *model.Improvement, original, changed *model.System) {
 	if changed == nil || len(fix.Affects) == 0 {
 		return
 	}
-	isReplica := func(p model.Part) bool { return model.Unindexed(p.Name) == model.Unindexed(fix.Affects[0].Name) }
+	isReplica := func(p model.Part) bool { return model.Array(p.Name) == model.Array(fix.Affects[0].Name) }
 	before := len(lists.Filter(original.Parts, isReplica))
 	after := len(lists.Filter(changed.Parts, isReplica))
-	if before > 0 && after != before {
+	if before > 0 && after > 0 && after != before {
 		fix.Parts = fix.Parts * after / before
 		fix.AddsSpare = false
-		fix.Where = "" // It was the next place for the original number.
+		if strings.Contains(fix.Where, "[") { // That member of an array was next for the original number.
+			fix.Where = ""
+		}
 	}
 }
 

@@ -421,8 +421,7 @@ func QuestionFor(sys *model.System, requirements []*model.Requirement) Question 
 func Lacking(sys *model.System, requirements []*model.Requirement, known []model.Result) Question {
 	q := QuestionFor(sys, lists.Filter(requirements, func(q *model.Requirement) bool {
 		r := judge.ResultOf(known, sys.Targets[q.Target].Name)
-		hasUsualPeriod := q.At == 0 || q.Measure == model.Reliability && q.At == sys.Mission
-		return limitsResult(q) && hasUsualPeriod && (r == nil || !IsFinal(r, q.Measure))
+		return limitsResult(q) && q.At == 0 && (r == nil || !IsFinal(r, q.Measure))
 	}))
 	if !slices.ContainsFunc(q.Measures, func(m model.Measure) bool { return leadOf(m) != model.Unavailability }) {
 		return Question{Targets: q.Targets, LongRun: true}
