@@ -2,6 +2,7 @@ package chart
 
 import (
 	"cmp"
+	"image/color"
 	"math"
 	"slices"
 
@@ -15,7 +16,18 @@ import (
 type Mark struct {
 	Name string
 	At   float64
-	Main bool // a vertical mark is drawn strongly, and the axis is extended to show it
+	Main bool   // a vertical mark is drawn strongly, and the axis is extended to show it
+	Line string // the name of the only line to which a horizontal mark applies, or ""
+}
+
+// markColor returns the color of the line to which m belongs, if that tells it from others.
+func (g *Curves) markColor(t *Theme, m Mark) color.Color {
+	i := slices.IndexFunc(g.Lines, func(l Line) bool { return l.Name == m.Line })
+	if i < 0 || len(g.Lines) == 1 || g.Ordered {
+		return t.Ink
+	}
+	ink, _ := g.style(t, i)
+	return ink
 }
 
 // includeMarks widens the span to cover the Main marks, with a little room beside them.
@@ -38,7 +50,9 @@ func (p *curvePlot) drawMarks(t *Theme) {
 	for _, m := range p.chart.Marks {
 		if at := p.chart.Y.coordinate(m.At); !math.IsNaN(at) {
 			y := p.Y(p.plot.Y.Norm(at))
-			p.StrokeLine2(markStyle(t), p.Min.X, y, p.Max.X, y)
+			style := markStyle(t)
+			style.Color = p.chart.markColor(t, m)
+			p.StrokeLine2(style, p.Min.X, y, p.Max.X, y)
 		}
 	}
 }
@@ -71,7 +85,7 @@ func (g *Curves) tags(t *Theme, withLines bool) []tag {
 	var tags []tag
 	for _, m := range g.Marks {
 		if at := g.Y.coordinate(m.At); !math.IsNaN(at) {
-			tags = append(tags, tag{name: m.Name, at: at, font: Font{Size: labelSize, Color: t.Ink}})
+			tags = append(tags, tag{name: m.Name, at: at, font: Font{Size: labelSize, Color: g.markColor(t, m)}})
 		}
 	}
 	if withLines {

@@ -164,6 +164,12 @@ func (d *blockDiagram) assignDependencies() []Node {
 			shared = append(shared, c)
 		case len(nodes) == 1:
 			for _, i := range d.blocksOfNode[nodes[0]] {
+				if c.Cause == model.Domain.Cause() && g.Nodes[i].Kind == Part { // Other outputs give the component's own share.
+					if c.Share < minShare {
+						continue
+					}
+					g.Nodes[i].addFinding("together with " + d.labels.Label(d.nameOf(c)))
+				}
 				inside[i] = append(inside[i], eventOfCost(c))
 			}
 		}

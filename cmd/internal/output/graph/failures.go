@@ -99,8 +99,7 @@ func (b *builder) failoverMayFail(root int) bool {
 		for _, member := range b.promoted[standby] {
 			spare := &b.nodes[member]
 			mayNotStart := spare.Kind == model.Leaf && b.System.Parts[spare.Part].Start() != model.None
-			w := b.nodes[standby].Waiting
-			if mayFail := mayNotStart || w != nil && w.Succeeds.Q > 0; mayFail && b.reliesOn(root, standby) {
+			if mayFail := mayNotStart || summary.MayNotSwitch(b.nodes[standby]); mayFail && b.reliesOn(root, standby) {
 				return true
 			}
 		}

@@ -247,6 +247,9 @@ func (b *builder) markLargestCauses(g *Graph, others []model.Cost, add func(Node
 			smallestTotal = min(smallestTotal, max(n.Share, totals[i]))
 		}
 	}
+	if smallestShown < minMarked { // Beside a small share, a block without one would look harmless.
+		smallestShown = minShare
+	}
 	children := g.Inside()
 	for i := range g.Nodes {
 		n := &g.Nodes[i]

@@ -27,6 +27,9 @@ func (b *builder) nameDomainsInVictims() {
 	b.addPlacements(placements, b.partNames(b.Down))
 	for _, cause := range b.boxesFor(b.undrawnCauses(g)) {
 		if cause.Kind == Domain && cause.Share >= minMarked {
+			if boxes := holdersIn(g).of(b.affectedBy(cause.events)); len(boxes) == 1 { // Its value includes the domain, unlike its share.
+				g.Nodes[boxes[0]].addFinding(cause.Name + " adds " + b.shareText(cause.Share))
+			}
 			for _, e := range b.withAllCopies(cause.events) {
 				b.addPlacements(placements, b.subjectsOf(e))
 			}

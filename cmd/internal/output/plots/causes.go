@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -35,7 +36,9 @@ func largestCauses(d Design, names *summary.Names, limit int) *chart.Table {
 	g := &chart.Table{Caption: causesCaption(d, names)}
 	g.Shorter = func(n int) *chart.Table { return largestCauses(d, names, max(1, n-1)) }
 	var ranked []reading
-	for _, r := range names.CompareCauses([]*model.Explanation{x}, limit) {
+	rows := names.CompareCauses([]*model.Explanation{x}, limit)
+	g.Caption = g.WithNote(splitCopiesNote(x, rows, names))
+	for _, r := range rows {
 		cause := r.Causes[0]
 		if r.Rest > 0 && cause.Share < minBarShare {
 			continue
@@ -69,6 +72,23 @@ func largestCauses(d Design, names *summary.Names, limit int) *chart.Table {
 	return g
 }
 
+// splitCopiesNote adds up the copies of a declaration that are in several rows, if they would then rank higher.
+func splitCopiesNote(x *model.Explanation, rows []summary.CauseRow, names *summary.Names) string {
+	for i := 1; i < len(rows) && rows[i].Rest == 0; i++ {
+		row := rows[i].Causes[0]
+		isCopy := func(c model.Cost) bool {
+			return c.Cause == row.Cause && model.Unindexed(c.Name) == model.Unindexed(row.Cost.Name)
+		}
+		all := summary.Subtotal(lists.Filter(x.Budget, isCopy))
+		above := rows[i-1].Causes[0]
+		isSplit := len(all.Entries) > len(row.Entries) && !isCopy(above.Cost)
+		if isSplit && all.Share > above.Share && all.Share >= summary.LargeShare && all.Entries[0].Name == row.Cost.Name {
+			return "In total, the share of " + names.CausePhrase(all) + " is " + summary.WholePercent(all.Share) + "."
+		}
+	}
+	return ""
+}
+
 // simulatedShare returns the share of a cause with its confidence interval. It is zero unless the cause is simulated.
 func simulatedShare(d Design, c summary.Cause) model.Estimate {
 	switch {
@@ -99,21 +119,17 @@ func triggerNote(sys *model.System) string {
 	switch {
 	case slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return summary.FailsOverSlowly(&n) }):
 		note += ", or one whose failover takes time"
-	case hasUnsureFailover(sys):
+	case slices.ContainsFunc(sys.Nodes, summary.MayNotSwitch):
 		note += ", or one whose spare fails to start"
 	}
 	return note + "."
-}
-
-func hasUnsureFailover(sys *model.System) bool {
-	return slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Waiting != nil && n.Waiting.Succeeds.Q > 0 })
 }
 
 func causesCaption(d Design, names *summary.Names) chart.Caption {
 	x := d.Explanation
 	if d.Focused != nil {
 		k := focusCaption(names, d)
-		if hasUnsureFailover(d.System) {
+		if slices.ContainsFunc(d.System.Nodes, summary.MayNotSwitch) {
 			k = k.WithNote(triggerNote(d.System))
 		}
 		if d.Focused.Focus.AmountHead() != "" && !d.Focused.IsRough() {

@@ -229,7 +229,7 @@ func changedVerdicts(first, design summary.Story, o outcome) (phrases []chart.Ph
 	for _, same := range lists.Group(changed, verb) {
 		var texts []string
 		for _, v := range same {
-			texts = append(texts, inQuotes(text(v)))
+			texts = append(texts, inQuotes(text(v))+dilution(first, text(v), v))
 		}
 		phrases = append(phrases, chart.Phrase{
 			Text:   verb(same[0]) + " " + lists.And(lists.Few(texts, maxNames)),
@@ -237,6 +237,26 @@ func changedVerdicts(first, design summary.Story, o outcome) (phrases []chart.Ph
 		})
 	}
 	return phrases
+}
+
+// dilution returns a remark if the share of the outages that end in time has changed mainly with the number of short
+// outages. Such a change reads as faster or slower recovery. text is that of the requirement of v.
+func dilution(first summary.Story, text string, v model.Verdict) string {
+	for _, old := range first.Verdicts {
+		if first.TextOf(old.Requirement) != text || slices.Contains([]*model.Value{old.Value, old.LongOutages, v.Value, v.LongOutages}, nil) {
+			continue
+		}
+		ofShare := math.Log(v.Value.Complement.Value / old.Value.Complement.Value)
+		ofLongOutages := math.Log(v.LongOutages.Value / old.LongOutages.Value)
+		const least = 0.2 // Less may be noise.
+		switch {
+		case ofShare < -least && ofLongOutages > ofShare/2:
+			return " (by having more short outages)"
+		case ofShare > least && ofLongOutages < ofShare/2:
+			return " (by having fewer short outages)"
+		}
+	}
+	return ""
 }
 
 // FailureComparison is like Comparison for the probabilities of failure in the Explanation of each design.

@@ -279,6 +279,9 @@ func sloMarks(all []lineSLO) []chart.Mark {
 			continue
 		}
 		mark := chart.Mark{Name: "SLO " + group[0].level(), At: group[0].At}
+		if len(group) == 1 && len(all) > 1 {
+			mark.Line = group[0].Line
+		}
 		if len(group) < len(all) {
 			var names []string
 			for _, s := range group {

@@ -324,7 +324,7 @@ func (s *Sweep) sloMarks(all []series) []chart.Mark {
 func (s *Sweep) requirementMarks(l series) (marks []chart.Mark) {
 	for _, limit := range limitsOver(s.System, l.service.Name, l.steps[0].value) {
 		if !s.VariesThreshold {
-			marks = append(marks, chart.Mark{Name: limit.text, At: onAxis(limit.bound).Value})
+			marks = append(marks, chart.Mark{Name: limit.text, At: onAxis(limit.bound).Value, Line: l.label})
 		}
 	}
 	return marks

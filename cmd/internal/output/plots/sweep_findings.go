@@ -36,7 +36,7 @@ func (s *Sweep) finding(l series, label string) string {
 	text := rangeFinding(label, all)
 	allMiss := len(lists.Filter(options, summary.Option.Misses)) == len(options)
 	if missesDiffer := len(summary.VerdictNotes(options, model.Fail, len(options))) > 1; allMiss && missesDiffer {
-		text += " No option meets all requirements."
+		text = "No option meets all requirements. " + text
 	}
 	return text
 }
@@ -89,8 +89,8 @@ func (s *Sweep) crossings(l series) (marks []chart.Mark) {
 		return nil
 	}
 	goal := l.steps[first].Goal
-	if goal != summary.SLOGoal && slices.ContainsFunc(l.steps, sweepStep.MissesOthers) {
-		goal = "its own " + goal
+	if len(s.Services) == 1 && goal != summary.SLOGoal && slices.ContainsFunc(l.steps, sweepStep.MissesOthers) {
+		goal = "own " + goal
 	}
 	if first == last {
 		return []chart.Mark{l.steps[first].mark(goal + " met at")}

@@ -65,7 +65,7 @@ func worstFirst(impacts []model.Verdict, blames []graph.Blame) []int {
 func consequence(sys *model.System, v model.Verdict, blame graph.Blame) (before, after string) {
 	before, after = bestConsequence(v, blame)
 	mayFail := func(n model.Node) bool {
-		return n.Name == v.Failover.Name && n.Waiting != nil && n.Waiting.Succeeds.Q > 0
+		return n.Name == v.Failover.Name && summary.MayNotSwitch(n)
 	}
 	isTimed := v.Failover != nil && v.Failover.Time > 0
 	couldBeWorse := blame.Failing < 1 && (v.Failover == nil || isTimed || blame.Failing > 0)

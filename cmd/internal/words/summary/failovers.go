@@ -73,10 +73,8 @@ func innerFailovers(sys *model.System, standby *model.Node, causes []model.Cost)
 	users := map[string]int{} // by the name of a node: the number of members that depend on it
 	for _, member := range standby.Children {
 		var names []string
-		for node, isBelow := range sys.Below(member) {
-			if isBelow {
-				names = append(names, sys.Nodes[node].Name)
-			}
+		for _, node := range sys.HardBelow(member) {
+			names = append(names, sys.Nodes[node].Name)
 		}
 		for _, name := range lists.Unique(names) {
 			users[name]++

@@ -330,6 +330,9 @@ func FailsOverSlowly(n *model.Node) bool {
 	return takesTime(n.Elect) || w != nil && !n.IsRoute() && (takesTime(w.Detect) || takesTime(w.Switch))
 }
 
+// MayNotSwitch reports whether n is a standby whose failover can fail.
+func MayNotSwitch(n model.Node) bool { return n.Waiting != nil && n.Waiting.Succeeds.Q > 0 }
+
 // FailoverReason returns a clause that says why no replica prevents the outages that a cause starts, if it is a member
 // of a standby or quorum whose failover takes time. Otherwise it returns "". sys may be nil.
 func FailoverReason(sys *model.System, cause model.Cost) string {

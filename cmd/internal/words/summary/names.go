@@ -64,7 +64,7 @@ func NamesIn(systems ...*model.System) *Names {
 		}
 		for i := range sys.Nodes {
 			n.add(sys.Nodes[i].Name, sys.Nodes[i].Title)
-			if w := sys.Nodes[i].Waiting; w != nil && w.Succeeds.Q > 0 {
+			if MayNotSwitch(sys.Nodes[i]) {
 				n.mayNotSwitch[model.Unindexed(sys.Nodes[i].Name)] = true
 			}
 		}
