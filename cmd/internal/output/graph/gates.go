@@ -183,8 +183,12 @@ func (d *blockDiagram) parallel(node int, ends []Edge) []Edge {
 		return ends
 	}
 	fewest, most := d.needed(node)
-	if len(n.Children) == 1 && isGroup(n) && fewest <= 1 {
-		return d.attach(n.Children[0], ends)
+	needsAll := n.Kind == model.Pool && n.K == len(n.Children) && n.Loads == nil && !d.sharesLoad[node]
+	if needsAll || len(n.Children) == 1 && isGroup(n) && fewest <= 1 { // Branches would look like redundancy.
+		for _, child := range n.Children {
+			ends = d.attach(child, ends)
+		}
+		return ends
 	}
 	if d.hasHits(n) {
 		return d.attachOnTerms(node, ends)

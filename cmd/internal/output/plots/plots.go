@@ -234,6 +234,9 @@ func leadOptions(list []Design) (options []summary.Option) {
 // failure. Its misses come first, and the requirements that it meets are named.
 func WithVerdicts(k chart.Caption, story, covering summary.Story) chart.Caption {
 	k.Doubt = Doubt([]Design{{Story: story}})
+	if Doubt([]Design{{Story: covering}}) == "" {
+		k.Doubt = strings.Replace(k.Doubt, ":", " for the design as a whole:", 1) // not for the pictured failure
+	}
 	requirement := func(v model.Verdict) *model.Requirement { return v.Requirement }
 	story.Verdicts = lists.UniqueBy(slices.Concat(covering.Missed(), story.Missed()), requirement)
 	k.Alert = Alert([]Design{{Story: story}})
