@@ -57,7 +57,7 @@ func recount(fix *model.Improvement, original, changed *model.System) {
 	if before > 0 && after > 0 && after != before {
 		fix.Parts = fix.Parts * after / before
 		fix.AddsSpare = false
-		if strings.Contains(fix.Where, "[") { // That member of an array was next for the original number.
+		if model.Unindexed(fix.Where) != fix.Where { // That member of an array was next for the original number.
 			fix.Where = ""
 		}
 	}

@@ -70,16 +70,12 @@ func candidateFailovers(sys *model.System, r model.Result) (list []Failover) {
 
 // innerFailovers returns the causes that are failovers within some, but not all, members of a standby.
 func innerFailovers(sys *model.System, standby *model.Node, causes []model.Cost) []model.Cost {
-	users := map[string]int{} // by the name of a node: the number of members that depend on it
-	for _, member := range standby.Children {
-		var names []string
+	users := countUsers(standby, func(member int) (names []string) {
 		for _, node := range sys.HardBelow(member) {
 			names = append(names, sys.Nodes[node].Name)
 		}
-		for _, name := range lists.Unique(names) {
-			users[name]++
-		}
-	}
+		return names
+	})
 	return lists.Filter(causes, func(c model.Cost) bool {
 		return c.Cause == "takeover" && users[c.Name] > 0 && users[c.Name] < len(standby.Children)
 	})
@@ -99,12 +95,7 @@ func NestedFailoverNote(sys *model.System, r model.Result) string {
 
 // failoverStarters returns the failures of the members that are usually active, except those that all members share.
 func failoverStarters(sys *model.System, standby *model.Node) map[model.Event]bool {
-	users := map[int]int{} // by part: the number of members that depend on it
-	for _, member := range standby.Children {
-		for _, part := range lists.Unique(sys.PartsBehind(member)) {
-			users[part]++
-		}
-	}
+	users := countUsers(standby, func(member int) []int { return sys.PartsBehind(member) })
 	active := standby.Children
 	if standby.Waiting.Returns {
 		active = active[:max(1, standby.K)]
@@ -115,6 +106,17 @@ func failoverStarters(sys *model.System, standby *model.Node) map[model.Event]bo
 		starters[model.Event{Name: e.Name, Cause: e.Cause}] = users[part] < len(standby.Children)
 	}
 	return starters
+}
+
+// countUsers returns how many members of a standby have each dependency.
+func countUsers[T comparable](standby *model.Node, dependencies func(member int) []T) map[T]int {
+	users := map[T]int{}
+	for _, member := range standby.Children {
+		for _, dependency := range lists.Unique(dependencies(member)) {
+			users[dependency]++
+		}
+	}
+	return users
 }
 
 // ShownCauses returns the causes of downtime in r as people get to read them; see JoinFailovers. sys may be nil.
