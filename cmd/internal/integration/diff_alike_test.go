@@ -32,15 +32,19 @@ func expectCondition(t *testing.T, old, changed, condition string, isTrue bool) 
 
 func pick(r *rand.Rand, choices ...string) string { return choices[r.IntN(len(choices))] }
 
-// TestNewHoursDoNotDecide checks that a condition depends on the design, whatever happens to the service hours.
+// TestNewHoursDoNotDecide checks that a condition depends on the design, unless the new hours reach into a maintenance.
 func TestNewHoursDoNotDecide(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	t.Chdir(t.TempDir())
-	hours := []string{"", office, "hours mon-fri 08:00-19:00", "hours tue 09:00-12:00", "hours sat-sun 00:00-12:00"}
+	weekdays := []string{office, "hours mon-fri 08:00-19:00", "hours tue 09:00-12:00"}
+	hours := slices.Concat([]string{""}, weekdays, []string{"hours sat-sun 00:00-12:00"})
 	r := rand.New(rand.NewPCG(3, 0))
 	for i := range modeltest.Sample(6, 25) {
 		order := r.Perm(len(hours))
 		schedule := []string{"", sundays}[i%2]
+		for schedule != "" && !slices.Contains(weekdays, hours[order[1]]) {
+			order = r.Perm(len(hours))
+		}
 		design := func(days, hoursIndex int) string {
 			db := fmt.Sprintf("component db { fails every %dd repair 1h costs 1/mo }\n", days)
 			return withShop(db, "downtime costs 9/h\n"+schedule+"\n"+hours[order[hoursIndex]])
@@ -48,6 +52,21 @@ func TestNewHoursDoNotDecide(t *testing.T) {
 		condition := pick(r, "availability drops", "downtime rises", "outages rises", "total_cost rises")
 		for _, days := range []int{30, 90, 180} {
 			expectCondition(t, design(90, 0), design(days, 1), condition, days < 90)
+		}
+	}
+}
+
+// TestNewHoursReachIntoMaintenance changes only the hours, so that they include 52 more outages of an hour each year.
+func TestNewHoursReachIntoMaintenance(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const saturdays = "maintenance sat 10:00 for 1h\n"
+	avoiding := withShop(goodDB, saturdays+office)
+	conditions := []string{"downtime rises 10%", "availability drops 10m/y", "outages rises", "mttf drops 10%"}
+	for _, hours := range []string{"hours mon-sun 08:00-18:00", "hours sat 08:00-12:00", ""}[:modeltest.Cases(1, 3)] {
+		including := withShop(goodDB, saturdays+hours)
+		for _, condition := range conditions[:modeltest.Cases(1, len(conditions))] {
+			expectCondition(t, avoiding, including, condition, true)
+			expectCondition(t, including, avoiding, condition, false)
 		}
 	}
 }

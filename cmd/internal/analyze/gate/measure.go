@@ -33,59 +33,13 @@ func (f *Finding) checkPair(changes *judge.Changes, p judge.Pair) {
 		f.add(Redefined, name)
 	}
 	failsSooner := Condition{Measure: model.MTTF, Direction: Drops}
-	assumesRepair := f.Measure.AssumesRepair() && f.watchesDecrease() == f.Measure.MoreIsBetter()
+	assumesRepair := f.Measure.AssumesRepair() && f.watchesHarm()
 	if assumesRepair && changes.After.EndsDown(name) && failsSooner.compare(changes, p) != False {
 		f.add(Unrepaired, name)
 	}
 	if help := changes.HiddenChange(p, f.Measure); help != "" {
 		f.addUnknown(name, help)
 	}
-}
-
-// checkNewHours decides a condition for a service whose hours have changed. The new design is judged in the old hours.
-//
-// With a weekly schedule, a change can also do harm only in the hours that were added. So if the service looks worse in
-// its new hours, the two designs are compared in these too.
-func (f *Finding) checkNewHours(changes *judge.Changes, p judge.Pair) {
-	looksWorse := f.compare(changes, p) == True
-	inOldHours := changes.InOldHours()
-	same, found := inOldHours.PairLike(p)
-	if !found {
-		f.add(Redefined, p.After.Name)
-		return
-	}
-	isWorse := f.compare(inOldHours, same) == True
-	if isWorse && !looksWorse { // The report does not show that.
-		if !f.hasMovedWithHours(changes, p) {
-			f.add(True, p.After.Name+" in its old hours")
-		}
-		return
-	}
-	f.checkPair(inOldHours, same)
-	if isWorse || !looksWorse || same.Unchanged || !changes.After.System.VariesOverWeek(p.After) {
-		return
-	}
-	inNewHours := changes.InNewHours()
-	if same, found := inNewHours.PairLike(p); found {
-		f.checkPair(inNewHours, same)
-	} else {
-		f.add(Redefined, p.After.Name)
-	}
-}
-
-// hasMovedWithHours reports whether the new design, which is worse in the old hours, is better in the new ones. Then a
-// schedule has moved along with the hours, and each design belongs in its own.
-func (f *Finding) hasMovedWithHours(changes *judge.Changes, p judge.Pair) bool {
-	if !changes.After.System.VariesOverWeek(p.After) {
-		return false
-	}
-	improves := Condition{Measure: f.Measure, Direction: Drops}
-	if f.watchesDecrease() {
-		improves.Direction = Rises
-	}
-	inNewHours := changes.InNewHours()
-	same, found := inNewHours.PairLike(p)
-	return found && improves.compare(inNewHours, same) == True
 }
 
 // checkProtections decides a condition on lost writes for the groups that have a `lag` or a `backup` in only one version.
@@ -158,6 +112,9 @@ func (c Condition) compare(changes *judge.Changes, p judge.Pair) Reason {
 func (c Condition) watchesDecrease() bool {
 	return c.Direction == Drops || c.Direction == Worsens && c.Measure.MoreIsBetter()
 }
+
+// watchesHarm reports whether c is about a change for the worse.
+func (c Condition) watchesHarm() bool { return c.watchesDecrease() == c.Measure.MoreIsBetter() }
 
 // allowedChange returns how much c lets the measure of t change from old, in the unit of the measure. The result is a
 // range, because old may be known only within bounds.

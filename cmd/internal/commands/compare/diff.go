@@ -56,7 +56,7 @@ diff exits with 0 unless a --fail-if condition is true. The conditions are:
                         downtime (10m/y) or a share of the old value (5%)
 
 The requirements of OLD still count if NEW loosens or removes them. If NEW has
-other "hours", its design is measured in the hours of OLD.
+other "hours", its design is also measured in the hours of OLD.
 
 diff exits with 1 if a condition is true. It exits with 3 if the results are
 too imprecise to tell, if a service with a requirement is gone, or if a new
