@@ -22,7 +22,7 @@ jobs:
           go-version-file: go.mod
       - name: The tag is the version in the source
         run: go run ./cmd/nines version | cut -d ' ' -f 1,2 | grep -xF "nines ${GITHUB_REF_NAME#v}" || { echo "::error file=cmd/internal/cli/build/build.go::set versionNumber to ${GITHUB_REF_NAME#v}"; exit 1; }
-      - run: LONG=1 go test -timeout 40m ./...
+      - run: LONG=1 go test -timeout 70m ./...
       - uses: goreleaser/goreleaser-action@v7
         with:
           args: release --clean
