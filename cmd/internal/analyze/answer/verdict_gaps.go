@@ -2,6 +2,7 @@ package answer
 
 import (
 	"context"
+	"time"
 
 	"nines/cmd/internal/words/lists"
 	"nines/model"
@@ -26,10 +27,11 @@ func (d *decider) fillGaps(ctx context.Context) error {
 }
 
 // narrowReliabilities replaces the few runs that have decided a limit on the reliability by a value that is worth
-// printing. It changes no status.
+// printing. It changes no status, so it leaves the last minute before a deadline to the verdicts on later models.
 func (d *decider) narrowReliabilities(ctx context.Context) {
-	half, cancel := HalfTime(ctx)
-	defer cancel()
+	if end, timed := ctx.Deadline(); timed && time.Until(end) < time.Minute {
+		return
+	}
 	rough := lists.Filter(lists.Indexes(len(d.Verdicts)), func(i int) bool {
 		v := d.Verdicts[i].Value
 		isSimulated := v != nil && v.Measure == model.Reliability && v.Method == model.Simulated
@@ -41,7 +43,7 @@ func (d *decider) narrowReliabilities(ctx context.Context) {
 		opts.Events = lower(opts.Events, periodShare/int64(len(rough)))
 		opts.Until = defaultUntil
 		opts.Confidence = d.opts.Confidence
-		found, err := montecarlo.Simulate(half, d.sys, opts)
+		found, err := montecarlo.Simulate(ctx, d.sys, opts)
 		if err != nil || found.Partial {
 			return
 		}
