@@ -49,8 +49,8 @@ func (p *Program) AsExitError(err error) *exit.Error {
 	case errors.Is(err, analyze.ErrRare): // `--method rare` does not apply to the model
 		return exit.Undecided("Leave out --method to let nines choose one.", "Cannot simulate: %w.", err)
 	case analyze.IsLimit(err):
-		return exit.Undecided("Run `nines simulate`, which has no such limit, or raise --max-nodes or --max-states.",
-			"The model is too large for the solver: %w.", err)
+		return exit.Undecided("Run `nines simulate`, which has no such limit. For a limit on size, raise --max-nodes or --max-states.",
+			"The solver cannot handle this model: %w.", err)
 	}
 	return exit.Undecided(exit.NoHint, "Cannot finish: %w.", err)
 }

@@ -236,7 +236,7 @@ func precisionHint(c gate.Condition) string {
 	case c.Text == gate.SinglePointAppears:
 		return "Require that the service `survives any component`, and use `--fail-if 'requirement breaks'`."
 	}
-	return "Allow more simulation, for example with `--time 2m`."
+	return "If the results are simulated, allow more time, for example with `--time 2m`. Otherwise review them by hand."
 }
 
 // openVersions loads the old and the new version of the model. files holds both versions or, with --against,

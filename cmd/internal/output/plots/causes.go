@@ -120,7 +120,7 @@ func triggerNote(sys *model.System) string {
 	case slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return summary.FailsOverSlowly(&n) }):
 		note += ", or one whose failover takes time"
 	case slices.ContainsFunc(sys.Nodes, summary.MayNotSwitch):
-		note += ", or one whose spare fails to start"
+		note += ", or one whose failover fails"
 	}
 	return note + "."
 }
