@@ -70,6 +70,23 @@ configs:
   web: {image: web, environment: {BACKEND_1: "http://api1", BACKEND_2: "http://api2"}}
   api1: {image: api}
   api2: {image: api}`, "web1>api1 api12 ?"},
+		{"shards by name", `
+  web: {image: web, depends_on: [shard1, shard2]}
+  shard1: {image: api}
+  shard2: {image: api}`, "web1>shard1>shard2 shard11 shard21"},
+		{"shards by command", `
+  web: {image: web, depends_on: [api1, api2]}
+  api1: {image: api, command: [serve, --partition, 0]}
+  api2: {image: api, command: [serve, --partition, 1]}`, "web1>api1>api2 api11 api21"},
+		{"shards of a caller", `
+  web: {image: web, environment: {SHARD_1: "http://api1", SHARD_2: "http://api2"}}
+  api1: {image: api}
+  api2: {image: api}`, "web1>api1>api2 api11 api21"},
+		{"replicas of a shard", `
+  web: {image: web, depends_on: [api1, api2, api3]}
+  api1: {image: api, environment: {SHARD_ID: 1}}
+  api2: {image: api, environment: {SHARD_ID: 1}}
+  api3: {image: api, environment: {SHARD_ID: 2}}`, "web1>api1>api3 api12 api31 ?"},
 		{"other ports", `
   site1: {image: site, ports: ["81:80"]}
   site2: {image: site, ports: ["82:80"]}`, "site11 site21"},

@@ -81,6 +81,9 @@ func purposesOf(s *service) map[string]string {
 		if isVariable[c.Source] {
 			name := strings.ToLower(c.Source)
 			purposes[c.To] = stemOf(name) + versionWord.FindString(name)
+			if strings.Contains(name, "shard") { // no shard can replace another
+				purposes[c.To] = c.To
+			}
 			stem := stemOf(c.To)
 			firsts[stem] = cmp.Or(firsts[stem], purposes[c.To])
 			differs[stem] = differs[stem] || firsts[stem] != purposes[c.To]
@@ -185,14 +188,17 @@ func (r *decoder) twinKeys(s *service, sources []string, callers []caller) (keys
 // clusterName matches a setting that names the cluster of a store, as in "--replSet shard1" or "cluster.name=logs".
 var clusterName = regexp.MustCompile(`(?i)(?:repl(?:ica)?.?set(?:.?name)?|cluster.?(?:name|id|token))[= ]+["']?([\w.-]+)`)
 
-// clusterOf returns the names that the command and the environment of the store s give to its cluster, as one text.
-func (r *decoder) clusterOf(s *service) string {
-	settings := []string{r.commandOf(s)}
+// shardNumber matches what says which part of the work a service has, as in "shard2", "--shard 2" or "PARTITION_ID=2".
+var shardNumber = regexp.MustCompile(`(?i)(?:shard|partition)s?(?:.?(?:ids?|index|name|no|num|number))?[-_.= "']*(\d+|[a-f]\b)`)
+
+// namedIn returns what the first group of a pattern matches in the name, the command and the environment of s, as one text.
+func (r *decoder) namedIn(s *service, pattern *regexp.Regexp) string {
+	settings := []string{s.Name, r.commandOf(s)}
 	for _, v := range s.environment {
 		settings = append(settings, v.name+"="+v.value)
 	}
 	names := map[string]bool{}
-	for _, m := range clusterName.FindAllStringSubmatch(strings.Join(settings, "\n"), -1) {
+	for _, m := range pattern.FindAllStringSubmatch(strings.Join(settings, "\n"), -1) {
 		names[m[1]] = true
 	}
 	return fmt.Sprint(slices.Sorted(maps.Keys(names)))
@@ -204,7 +210,7 @@ func (r *decoder) storeRoles(s *service, callers []caller) []string {
 	if s.agreement != topology.Majority && !topology.Takeover().MatchString(s.tools+" "+r.commandOf(s)) {
 		return nil
 	}
-	cluster := r.clusterOf(s)
+	cluster := r.namedIn(s, clusterName)
 	roles := []string{"numbered " + stemOf(s.Name) + cluster}
 	for _, c := range callers {
 		if slices.ContainsFunc(c.environment, func(v variable) bool { return v.at == c.call.Pos }) {
@@ -231,7 +237,7 @@ func (r *decoder) applicationRoles(s *service, callers []caller) (roles []string
 		}
 	}
 	command := r.commandOf(s)
-	common := fmt.Sprintf("%q %q", slices.Sorted(maps.Keys(names)), s.publicHosts)
+	common := fmt.Sprintf("%q %q %s", slices.Sorted(maps.Keys(names)), s.publicHosts, r.namedIn(s, shardNumber))
 	if group != "" { // the proxy is evidence enough, whatever else calls a member
 		roles = append(roles, balancedKey+group+" "+stemOf(command))
 	}
