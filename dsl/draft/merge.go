@@ -119,7 +119,7 @@ func (u *update) mergeRequired(b *block, m *syntax.Members, size int, before, s 
 		if s.Agreement == topology.InSync && size == s.Instances && (v.was != v.now || before.Instances != size) {
 			v.inModel = strconv.Itoa(size/2 + 1) // an earlier release wrote no number
 			v.was = v.inModel
-		} else if s.Agreement == topology.InSync && size/2+1 == required {
+		} else if needsMajorityOf(s, size) {
 			return
 		}
 	}

@@ -77,6 +77,11 @@ func limitToPartition(s *topology.Service, name string) (questions []topology.Qu
 	return questions
 }
 
+// needsMajorityOf reports whether s is a partition that needs just a majority of the given number of replicas.
+func needsMajorityOf(s *topology.Service, replicas int) bool {
+	return s.Agreement == topology.InSync && requiredInstances(s) == replicas/2+1
+}
+
 // askAboutShards asks how the data of s is replicated, if a majority of its members may not be enough. More members
 // then need not help either.
 func askAboutShards(t *topology.Topology, s *topology.Service, name string) {

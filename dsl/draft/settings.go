@@ -220,8 +220,7 @@ func (u *update) saveSettings() {
 		if saved.comment != nil && saved.members() == nil && len(u.changes) == 0 { // earlier releases saved no members
 			toSave.Merged = nil
 		}
-		needsMajority := s.Agreement == topology.InSync && s.Needed == s.Instances/2+1
-		if needsMajority && saved.agreement() == topology.Majority && len(u.changes) == 0 { // nor did they know InSync
+		if needsMajorityOf(s, s.Instances) && saved.agreement() == topology.Majority && len(u.changes) == 0 { // nor did they know InSync
 			toSave.Agreement = topology.Majority
 		}
 		if now := u.settingsComment(&toSave); saved.comment == nil {

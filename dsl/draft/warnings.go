@@ -11,9 +11,14 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// noRedundancy is the code of a warning that shows for a group with one member only after it is suppressed for the
-// groups before it.
-const noRedundancy = "W119"
+// The codes of the warnings that an update may suppress.
+const (
+	sharedZone  = "W103"
+	smallQuorum = "W113"
+
+	// noRedundancy shows for a group with one member only after it is suppressed for the groups before it.
+	noRedundancy = "W119"
+)
 
 // mayHideOthers reports whether suppressing a warning in text may reveal others. It does not if that was tried in vain.
 func mayHideOthers(d model.Diagnostic, text []byte) bool {
@@ -92,23 +97,24 @@ func (m *merge) updateSuppressions(before []byte) {
 // withSuppressions returns the updated text with the comments of a first import about replicas that share a zone, and
 // about a partition that needs few or all replicas. A warning stays if the model showed it before the update.
 func (u *update) withSuppressions(updated []byte) []byte {
-	starts := map[string]string{} // by the code of a warning: how its generated comment goes on
 	hasZone := bytes.Contains(u.text, []byte("zone[1]")) || bytes.Contains(updated, []byte("zone[1]"))
-	if hasZone && u.topology.Platform == topology.Kubernetes && !u.earlierRules {
-		starts["W103"] = "One failure of `"
-	}
-	isKafka := func(s topology.Service) bool { return s.Partition != nil || s.Agreement == topology.InSync }
-	if slices.ContainsFunc(u.topology.Services, isKafka) {
-		starts["W113"] = "A quorum of "
-		starts[noRedundancy] = "No redundancy: "
-	}
-	if len(starts) == 0 {
+	sharesZones := hasZone && u.topology.Platform == topology.Kubernetes && !u.earlierRules
+	ofPartitions := u.partitionWarnings()
+	if !sharesZones && len(ofPartitions) == 0 {
 		return updated
 	}
 	next := newUpdate(updated)
+	isExpected := func(line int, code string) bool {
+		return code == sharedZone && sharesZones || slices.Contains(ofPartitions[next.suppressionAt(line, code).declaration], code)
+	}
+	starts := map[string]string{ // by the code of a warning: how its generated comment goes on
+		sharedZone:   "One failure of `",
+		smallQuorum:  "A quorum of ",
+		noRedundancy: "No redundancy: ",
+	}
 	for _, c := range next.file.Comments {
 		for code, start := range starts {
-			if strings.HasPrefix(c.Text, "# nines: ignore "+code+" "+start) {
+			if strings.HasPrefix(c.Text, "# nines: ignore "+code+" "+start) && isExpected(c.Pos.Line, code) {
 				next.removeComment(c)
 			}
 		}
@@ -121,7 +127,7 @@ func (u *update) withSuppressions(updated []byte) []byte {
 	for {
 		mayHideMore := false
 		for _, d := range next.warnings() {
-			if starts[d.Code] != "" && !wasShown[next.suppressionAt(d.Pos.Line, d.Code)] {
+			if isExpected(d.Pos.Line, d.Code) && !wasShown[next.suppressionAt(d.Pos.Line, d.Code)] {
 				next.suppress(d)
 				mayHideMore = mayHideMore || mayHideOthers(d, next.text)
 			}
@@ -132,6 +138,24 @@ func (u *update) withSuppressions(updated []byte) []byte {
 		}
 		next = newUpdate(updated)
 	}
+}
+
+// partitionWarnings returns, by declaration, the codes of the warnings that come from modeling a Kafka cluster as one
+// partition. With too few brokers for a quorum, a lack of redundancy has another cause.
+func (u *update) partitionWarnings() map[string][]string {
+	codes := map[string][]string{}
+	for _, s := range u.topology.Services {
+		if s.Agreement != topology.InSync {
+			continue
+		}
+		name := u.nameOf(s.Name)
+		codes[name] = []string{smallQuorum}
+		if s.Partition != nil {
+			codes[name] = append(codes[name], noRedundancy)
+		}
+		codes[name+"-members"] = codes[name]
+	}
+	return codes
 }
 
 // suppress inserts the comment that suppresses a warning.
