@@ -56,14 +56,18 @@ func TestNewHoursDoNotDecide(t *testing.T) {
 	}
 }
 
-// TestNewHoursReachIntoMaintenance changes only the hours, so that they include 52 more outages of an hour each year.
+// TestNewHoursReachIntoMaintenance changes only the hours, so that they include 52 more outages of two hours each year.
 func TestNewHoursReachIntoMaintenance(t *testing.T) {
 	t.Chdir(t.TempDir())
-	const saturdays = "maintenance sat 10:00 for 1h\n"
-	avoiding := withShop(goodDB, saturdays+office)
-	conditions := []string{"downtime rises 10%", "availability drops 10m/y", "outages rises", "mttf drops 10%"}
+	const db = "component db { fails every 1y repair 1h costs 5000/mo }\n"
+	const saturdays = "downtime costs 500/h maintenance sat 10:00 for 2h\n"
+	avoiding := withShop(db, saturdays+office)
+	conditions := []string{
+		"total_cost rises 10%", "downtime rises 10%", "availability drops 10m/y", "outages rises", "mttf drops 10%",
+		"mean_outage rises 10%",
+	}
 	for _, hours := range []string{"hours mon-sun 08:00-18:00", "hours sat 08:00-12:00", ""}[:modeltest.Cases(1, 3)] {
-		including := withShop(goodDB, saturdays+hours)
+		including := withShop(db, saturdays+hours)
 		for _, condition := range conditions[:modeltest.Cases(1, len(conditions))] {
 			expectCondition(t, avoiding, including, condition, true)
 			expectCondition(t, including, avoiding, condition, false)

@@ -1,6 +1,11 @@
 package gate
 
-import "nines/cmd/internal/judge"
+import (
+	"slices"
+
+	"nines/cmd/internal/judge"
+	"nines/model"
+)
 
 // This file decides a condition on a measure if the service hours differ between the versions.
 
@@ -58,25 +63,34 @@ func (f *Finding) hasMovedWithHours(changes *judge.Changes, p judge.Pair) bool {
 	return found && improves.compare(inNewHours, same) == True
 }
 
-// isMovedBySchedule reports whether the new hours alone move the measure in the direction of c, by more than their
-// length explains. They do if they reach into a maintenance, or beyond the hours of a crew.
+// isMovedBySchedule reports whether the new hours alone do the harm, or the good, that c is about. They do if they reach
+// into a maintenance or a peak. A measure such as the total cost is not proportional to the hours, so the
+// unavailability and the outages are evidence too.
 func (c Condition) isMovedBySchedule(changes *judge.Changes, p judge.Pair) bool {
-	was, _ := changes.InOldHours().After.ValueOf(p.After.Name, c.Measure)
-	is, _ := changes.After.ValueOf(p.After.Name, c.Measure)
-	if was == nil || is == nil || !changes.After.System.VariesOverWeek(p.After) {
+	evidence := []model.Measure{c.Measure, model.Unavailability, model.Outages}
+	return changes.After.System.VariesOverWeek(p.After) && slices.ContainsFunc(evidence, func(m model.Measure) bool {
+		return movesBeyondLength(changes, p, m, c.watchesHarm())
+	})
+}
+
+// movesBeyondLength reports whether the new hours make the measure m of the new design worse, or else better, than their
+// length explains.
+func movesBeyondLength(changes *judge.Changes, p judge.Pair, m model.Measure, worse bool) bool {
+	was, _ := changes.InOldHours().After.ValueOf(p.After.Name, m)
+	is, _ := changes.After.ValueOf(p.After.Name, m)
+	if was == nil || is == nil {
 		return false
 	}
-	explained := 1.0 // as a factor
-	if c.Measure.ScalesWithHours() {
-		const rounding = 1e-6
-		growth := p.After.Year() / p.Before.Year()
-		if !c.watchesHarm() {
-			growth = 1 / growth
-		}
-		explained = max(1, growth) + rounding
+	growth := 1.0
+	if m.ScalesWithHours() {
+		growth = p.After.Year() / p.Before.Year()
 	}
-	if c.watchesDecrease() {
+	if !worse {
+		growth = 1 / growth
+	}
+	if worse == m.MoreIsBetter() {
 		was, is = is, was
 	}
-	return is.Bounds().Low > explained*was.Bounds().High
+	const rounding = 1e-6
+	return is.Bounds().Low > (max(1, growth)+rounding)*was.Bounds().High
 }
