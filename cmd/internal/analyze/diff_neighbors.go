@@ -35,11 +35,16 @@ func differOnlyByNeighbor(ctx context.Context, was, is side, before, after *mode
 		old, now := was.fullValue(ctx, m), is.fullValue(ctx, m)
 		return old != nil && now != nil && judge.Compare(*old, *now, nil).Low <= maxNeighborChange*old.Value
 	}
+	isSameDesign := sameTexts(was.statements(), is.statements())
 	if q.Within > 0 {
+		allowed := maxNeighborShare
+		if !isSameDesign { // An edit can multiply a small share of late recoveries.
+			allowed *= 1 - before.Value
+		}
 		change := judge.Compare(*before, *after, nil)
-		return max(change.Low, -change.High) <= maxNeighborShare && hasHardlyGrown(model.MeanOutage)
+		return max(change.Low, -change.High) <= allowed && hasHardlyGrown(model.MeanOutage)
 	}
-	return sameTexts(was.statements(), is.statements()) && hasHardlyGrown(model.Unavailability)
+	return isSameDesign && hasHardlyGrown(model.Unavailability)
 }
 
 // statements returns the statements behind the target of s.

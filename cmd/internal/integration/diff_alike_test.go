@@ -159,6 +159,8 @@ func TestShorterPausesAreNotNew(t *testing.T) {
 		changed := members + "service shop { " + group + " }\n"
 		expectCondition(t, old, changed, single, false)
 		expectCondition(t, changed, old, single, true)
+		expectCondition(t, strings.Replace(old, "detect 5m switch 15m", "switch 1s", 1), changed, single, true)
+		expectCondition(t, old, members+"standby queue { pg x 2 switch 1s }\nservice shop { needs queue\n"+group+" }", single, true)
 		expectCondition(t, old, strings.Replace(changed, "pg x", "kv x", 1), single, true)
 		expectCondition(t, old, withShop(members+standby, "\n"+group), single, true)
 	}
@@ -185,4 +187,16 @@ func TestNeighborsDoNotWorsen(t *testing.T) {
 		expectCondition(t, alone, strings.Replace(shared, "60d", "90d", 1), worsens, false)
 		expectCondition(t, alone, strings.Replace(shared, "fixed(", "fixed(2 * ", 1), worsens, true)
 	}
+}
+
+// TestNeighborHidesNoLateRecoveries makes the late outages five times as frequent, from 0.16 % to 0.82 % of all.
+func TestNeighborHidesNoLateRecoveries(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const alone = `domain node { fails every 60d repair fixed(10m) }
+component pod in node { never fails }
+component db { fails every 100y repair fixed(20m) }
+service shop { runs pod x 2 health check every 30s fall 2 rise 5 needs db }
+require shop recovers within 15m with 99.9%
+`
+	expectCondition(t, alone, strings.Replace(alone, "100y", "20y", 1)+"service wiki { runs pod x 2 }", worsens, true)
 }
