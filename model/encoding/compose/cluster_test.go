@@ -82,6 +82,14 @@ configs:
   web: {image: web, environment: {SHARD_1: "http://api1", SHARD_2: "http://api2"}}
   api1: {image: api}
   api2: {image: api}`, "web1>api1>api2 api11 api21"},
+		{"shards with ranges", `
+  web: {image: web, depends_on: [api1, api2]}
+  api1: {image: api, environment: {SHARD_RANGE: 0-49}}
+  api2: {image: api, environment: {SHARD_RANGE: 50-99}}`, "web1>api1>api2 api11 api21"},
+		{"shards of a store", `
+  web: {image: web, depends_on: [shard1, shard2]}
+  shard1: {image: mongo}
+  shard2: {image: mongo}`, "web1>shard1>shard2 shard11 shard21"},
 		{"replicas of a shard", `
   web: {image: web, depends_on: [api1, api2, api3]}
   api1: {image: api, environment: {SHARD_ID: 1}}

@@ -80,10 +80,7 @@ func purposesOf(s *service) map[string]string {
 	for _, c := range s.Calls {
 		if isVariable[c.Source] {
 			name := strings.ToLower(c.Source)
-			purposes[c.To] = stemOf(name) + versionWord.FindString(name)
-			if strings.Contains(name, "shard") { // no shard can replace another
-				purposes[c.To] = c.To
-			}
+			purposes[c.To] = stemOf(name) + versionWord.FindString(name) + shardName.FindString(name)
 			stem := stemOf(c.To)
 			firsts[stem] = cmp.Or(firsts[stem], purposes[c.To])
 			differs[stem] = differs[stem] || firsts[stem] != purposes[c.To]
@@ -188,8 +185,8 @@ func (r *decoder) twinKeys(s *service, sources []string, callers []caller) (keys
 // clusterName matches a setting that names the cluster of a store, as in "--replSet shard1" or "cluster.name=logs".
 var clusterName = regexp.MustCompile(`(?i)(?:repl(?:ica)?.?set(?:.?name)?|cluster.?(?:name|id|token))[= ]+["']?([\w.-]+)`)
 
-// shardNumber matches what says which part of the work a service has, as in "shard2", "--shard 2" or "PARTITION_ID=2".
-var shardNumber = regexp.MustCompile(`(?i)(?:shard|partition)s?(?:.?(?:ids?|index|name|no|num|number))?[-_.= "']*(\d+|[a-f]\b)`)
+// shardName matches a name or a setting that says which shard a service has, as in "shard2", "--shard 2" or "PARTITION=eu".
+var shardName = regexp.MustCompile(`(?im)(?:^| -)[\w.-]*?((?:shard|partition)(?:[\w.-]*[= ]\S+|[-_.]?(?:\d+|[a-f]\b)))`)
 
 // namedIn returns what the first group of a pattern matches in the name, the command and the environment of s, as one text.
 func (r *decoder) namedIn(s *service, pattern *regexp.Regexp) string {
@@ -201,16 +198,16 @@ func (r *decoder) namedIn(s *service, pattern *regexp.Regexp) string {
 	for _, m := range pattern.FindAllStringSubmatch(strings.Join(settings, "\n"), -1) {
 		names[m[1]] = true
 	}
-	return fmt.Sprint(slices.Sorted(maps.Keys(names)))
+	return strings.Join(slices.Sorted(maps.Keys(names)), " ")
 }
 
 // storeRoles returns the signs that the store s is a member of a cluster. Its software must form one, and it must be
-// numbered or share a list of addresses with the other members. Each sign includes the name of the cluster.
+// numbered or share a list of addresses with the other members. Each sign includes the name of the cluster or shard.
 func (r *decoder) storeRoles(s *service, callers []caller) []string {
 	if s.agreement != topology.Majority && !topology.Takeover().MatchString(s.tools+" "+r.commandOf(s)) {
 		return nil
 	}
-	cluster := r.namedIn(s, clusterName)
+	cluster := " " + cmp.Or(r.namedIn(s, clusterName), shardName.FindString(s.Name))
 	roles := []string{"numbered " + stemOf(s.Name) + cluster}
 	for _, c := range callers {
 		if slices.ContainsFunc(c.environment, func(v variable) bool { return v.at == c.call.Pos }) {
@@ -237,7 +234,7 @@ func (r *decoder) applicationRoles(s *service, callers []caller) (roles []string
 		}
 	}
 	command := r.commandOf(s)
-	common := fmt.Sprintf("%q %q %s", slices.Sorted(maps.Keys(names)), s.publicHosts, r.namedIn(s, shardNumber))
+	common := fmt.Sprintf("%q %q %s", slices.Sorted(maps.Keys(names)), s.publicHosts, r.namedIn(s, shardName))
 	if group != "" { // the proxy is evidence enough, whatever else calls a member
 		roles = append(roles, balancedKey+group+" "+stemOf(command))
 	}
