@@ -251,10 +251,10 @@ func (r *decoder) topology(short map[string]string) *topology.Topology {
 		short:    short,
 		called:   map[string]bool{},
 		index:    map[string]int{},
-		requests: map[string]int{},
+		requests: map[string]map[string]int{},
 	}
 	for name, set := range r.requests {
-		b.requests[name] = set.size()
+		b.requests[name] = set.sizes()
 	}
 	for _, c := range r.calls {
 		b.called[c.server] = true
@@ -271,7 +271,8 @@ type topologyBuilder struct {
 	short    map[string]string // the result of shortNames
 	called   map[string]bool   // the servers of all calls, by their long names
 	index    map[string]int    // by short name: the index in topology.Services, or notListed
-	requests map[string]int    // by long name: the number of traced requests to a service
+
+	requests map[string]map[string]int // by long name: the sizes of the requestSet of a service
 }
 
 // notListed is the index of a client or server that is not among the topology's services.

@@ -118,7 +118,7 @@ func (r *decoder) resolveNames(at model.Pos) {
 	requests := map[string]requestSet{}
 	for id, set := range r.requests {
 		name := services.nameOf(r.serviceOfClient(id))
-		requests[name] = append(set, requests[name]...)
+		requests[name] = set.withAll(requests[name])
 	}
 	r.requests = requests
 
@@ -148,7 +148,7 @@ func (r *decoder) resolveNames(at model.Pos) {
 		sum.serverTraced = sum.serverTraced || c.serverTraced
 		sum.byClient.add(c.byClient)
 		sum.byServer.add(c.byServer)
-		sum.madeBy = append(c.madeBy, sum.madeBy...)
+		sum.madeBy = c.madeBy.withAll(sum.madeBy)
 		sum.detached += c.detached
 	}
 	dropped += float64(r.ambiguousCalls) // calls to an address that several services share

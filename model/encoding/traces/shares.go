@@ -13,17 +13,50 @@ const (
 	maxSpanDepth = 100  // the most ancestors that one search visits; it also ends a cycle
 )
 
-// A requestSet lists requests, possibly several times. To save memory, it has only 32 bits of the ID of each request's
-// first span. Among a million requests, that merges about one in 10,000 with another.
-type requestSet []uint32
+// A requestSet lists requests, possibly several times, by the service at which they entered the system. To save memory, it
+// has only 32 bits of the ID of each request's first span. Among a million requests, that merges about one in 10,000 with
+// another.
+type requestSet map[string][]uint32
 
-func (set *requestSet) add(first *spanRecord) { *set = append(*set, uint32(first.id)) }
+// with returns the set with further requests from an entry service. Like append, it accepts nil.
+func (set requestSet) with(entry string, ids ...uint32) requestSet {
+	if set == nil {
+		set = requestSet{}
+	}
+	set[entry] = append(set[entry], ids...)
+	return set
+}
 
-// size returns the number of different requests.
-func (set *requestSet) size() int {
-	slices.Sort(*set)
-	*set = slices.Compact(*set)
-	return len(*set)
+// withAll is like with, for the requests of another set.
+func (set requestSet) withAll(other requestSet) requestSet {
+	for entry, ids := range other {
+		set = set.with(entry, ids...)
+	}
+	return set
+}
+
+// sizes returns the number of different requests from each entry service.
+func (set requestSet) sizes() map[string]int {
+	sizes := map[string]int{}
+	for entry, ids := range set {
+		slices.Sort(ids)
+		set[entry] = slices.Compact(ids)
+		sizes[entry] = len(set[entry])
+	}
+	return sizes
+}
+
+// originOf returns the outermost request that waits for the request with the given first span. A model needs a dependency
+// only once, so all the calls for one outer request count as one.
+func (s *spanStore) originOf(first *spanRecord) (entry string, id uint32) {
+	x := first
+	for depth := 0; x != nil && x.kind != consumer && depth < maxSpanDepth; depth++ {
+		if x.kind == server {
+			first = x
+		}
+		x = s.parentOf(x)
+	}
+	return s.names[first.service], uint32(first.id)
 }
 
 // startsRequest reports whether x is the first span of a request to its service, as opposed to background work. A
@@ -57,7 +90,7 @@ func (s *spanStore) addRequestOf(c *call, x *spanRecord) {
 	for range maxSpanDepth {
 		parent := s.parentOf(x)
 		if s.startsRequest(x, parent) {
-			c.madeBy.add(x)
+			c.madeBy = c.madeBy.with(s.originOf(x))
 			return
 		}
 		if parent == nil && x.parent != noID && x.kind != consumer {
@@ -73,12 +106,27 @@ func (s *spanStore) addRequestOf(c *call, x *spanRecord) {
 }
 
 // share returns the share of the client's requests that make the call c at least once, or 0 if it is unknown. requests
-// is the number of the client's requests.
-func (c *call) share(requests int) float64 {
-	if requests < minRequests || float64(c.detached) > maxDetached*float64(len(c.madeBy)) {
+// has the number of the client's requests from each entry service. If their shares differ, the largest counts, so that
+// none of them looks better than it is.
+func (c *call) share(requests map[string]int) float64 {
+	attached := 0
+	for _, ids := range c.madeBy {
+		attached += len(ids)
+	}
+	calling := c.madeBy.sizes()
+	var share float64
+	var all, allCalling int
+	for entry, n := range requests {
+		all += n
+		allCalling += calling[entry]
+		if n >= minRequests {
+			share = max(share, float64(calling[entry])/float64(n))
+		}
+	}
+	if all < minRequests || float64(c.detached) > maxDetached*float64(attached) {
 		return 0
 	}
-	share := float64(c.madeBy.size()) / float64(requests)
+	share = max(share, float64(allCalling)/float64(all))
 	if share > nearlyAll {
 		return 1
 	}

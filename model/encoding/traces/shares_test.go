@@ -47,6 +47,30 @@ func TestShares(t *testing.T) {
 	}
 }
 
+// TestSharesBelowTheEntry checks that other requests to api do not dilute its share. Every second request to web needs pay.
+func TestSharesBelowTheEntry(t *testing.T) {
+	for name, others := range map[string]string{
+		"further calls":       resource("api", "server 4# 1#", "server 5# 1#"),
+		"another entry point": resource("admin", "server 4# 0") + "," + resource("api", "server 5# 4#"),
+	} {
+		var resources []string
+		for i := range 200 {
+			request := resource("web", "server 1# 0") + "," + resource("api", "server 2# 1#") + "," + others
+			if i%2 == 0 {
+				request += "," + resource("pay", "server 3# 2#")
+			}
+			resources = append(resources, strings.ReplaceAll(request, "#", fmt.Sprintf("%03d", i)))
+		}
+		top, problems := Decode(topology.File{Data: []byte(`{"resourceSpans":[` + strings.Join(resources, ",") + "]}")})
+		if top == nil {
+			t.Fatal(problems)
+		}
+		if calls := top.Find("api").Calls; len(calls) != 1 || calls[0].Hits != 0.5 {
+			t.Errorf("%s: got %v", name, calls)
+		}
+	}
+}
+
 // TestCallbacks checks that a callback is no further request. Each request to web calls cart, and every fourth has a
 // callback that calls db.
 func TestCallbacks(t *testing.T) {

@@ -368,9 +368,7 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 		s.hasSpans[service] = service != ""
 		parent := s.parentOf(child)
 		if s.startsRequest(child, parent) {
-			requests := r.requests[service]
-			requests.add(child)
-			r.requests[service] = requests
+			r.requests[service] = r.requests[service].with(s.originOf(child))
 		}
 		if parent == nil {
 			if child.parent == noID && child.kind == server && service != "" {
