@@ -166,6 +166,17 @@ func TestShorterPausesAreNotNew(t *testing.T) {
 	}
 }
 
+// TestSimulatedPauses replaces a failover by a health check that takes about 150 s.
+func TestSimulatedPauses(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	t.Chdir(t.TempDir())
+	const worn = "component pg { fails every weibull(shape 2, mean 30d) repair fixed(1h) }\n"
+	const pool = worn + "service shop { runs pg x 2 health check every 60s fall 3 }"
+	for failover, isWorse := range map[string]bool{"1s": true, "20m": false} {
+		expectCondition(t, worn+"standby db { pg x 2 switch "+failover+" }\n"+plainShop, pool, single, isWorse)
+	}
+}
+
 // TestNeighborsDoNotWorsen adds and removes another user of a failure domain, with and without a change of the service.
 func TestNeighborsDoNotWorsen(t *testing.T) {
 	t.Chdir(t.TempDir())
