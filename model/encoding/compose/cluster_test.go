@@ -90,6 +90,14 @@ configs:
   web: {image: web, depends_on: [shard1, shard2]}
   shard1: {image: mongo}
   shard2: {image: mongo}`, "web1>shard1>shard2 shard11 shard21"},
+		{"shards in a value", `
+  web: {image: web, depends_on: [api1, api2]}
+  api1: {image: api, environment: {OPTS: -Dshard=1}}
+  api2: {image: api, environment: {OPTS: -Dshard=2}}`, "web1>api1>api2 api11 api21"},
+		{"a list of shards", `
+  web: {image: web, environment: {SHARDS: "http://api1:80,http://api2:80"}}
+  api1: {image: api}
+  api2: {image: api}`, "web1>api1>api2 api11 api21"},
 		{"replicas of a shard", `
   web: {image: web, depends_on: [api1, api2, api3]}
   api1: {image: api, environment: {SHARD_ID: 1}}

@@ -81,6 +81,9 @@ func purposesOf(s *service) map[string]string {
 		if isVariable[c.Source] {
 			name := strings.ToLower(c.Source)
 			purposes[c.To] = stemOf(name) + versionWord.FindString(name) + shardName.FindString(name)
+			if strings.HasSuffix(name, "shards") { // a list of them
+				purposes[c.To] = c.To
+			}
 			stem := stemOf(c.To)
 			firsts[stem] = cmp.Or(firsts[stem], purposes[c.To])
 			differs[stem] = differs[stem] || firsts[stem] != purposes[c.To]
@@ -185,12 +188,22 @@ func (r *decoder) twinKeys(s *service, sources []string, callers []caller) (keys
 // clusterName matches a setting that names the cluster of a store, as in "--replSet shard1" or "cluster.name=logs".
 var clusterName = regexp.MustCompile(`(?i)(?:repl(?:ica)?.?set(?:.?name)?|cluster.?(?:name|id|token))[= ]+["']?([\w.-]+)`)
 
-// shardName matches a name or a setting that says which shard a service has, as in "shard2", "--shard 2" or "PARTITION=eu".
-var shardName = regexp.MustCompile(`(?im)(?:^| -)[\w.-]*?((?:shard|partition)(?:[\w.-]*[= ]\S+|[-_.]?(?:\d+|[a-f]\b)))`)
+var (
+	// shardName matches the shard in a name such as "shard2-a" or "db-shard-eu".
+	shardName = regexp.MustCompile(`(?i)(?:shard|partition)[-_.]?(?:\d+|[a-z]+)`)
 
-// namedIn returns what the first group of a pattern matches in the name, the command and the environment of s, as one text.
+	// shardSetting matches a setting that may select a shard, such as "--shard 2", "DB=shard2" or "PARTITION_ID=2".
+	shardSetting = regexp.MustCompile(`(?i)((?:shard|partition(?:.?id)?\b)\S*(?: [^-\s]\S*)?)`)
+)
+
+// shardOf returns a text that differs between the shards of a service, of which none can replace another.
+func (r *decoder) shardOf(s *service) string {
+	return shardName.FindString(s.Name) + " " + r.namedIn(s, shardSetting)
+}
+
+// namedIn returns what the first group of a pattern matches in the command and the environment of s, as one text.
 func (r *decoder) namedIn(s *service, pattern *regexp.Regexp) string {
-	settings := []string{s.Name, r.commandOf(s)}
+	settings := []string{r.commandOf(s)}
 	for _, v := range s.environment {
 		settings = append(settings, v.name+"="+v.value)
 	}
@@ -207,7 +220,7 @@ func (r *decoder) storeRoles(s *service, callers []caller) []string {
 	if s.agreement != topology.Majority && !topology.Takeover().MatchString(s.tools+" "+r.commandOf(s)) {
 		return nil
 	}
-	cluster := " " + cmp.Or(r.namedIn(s, clusterName), shardName.FindString(s.Name))
+	cluster := " " + cmp.Or(r.namedIn(s, clusterName), r.shardOf(s))
 	roles := []string{"numbered " + stemOf(s.Name) + cluster}
 	for _, c := range callers {
 		if slices.ContainsFunc(c.environment, func(v variable) bool { return v.at == c.call.Pos }) {
@@ -234,7 +247,7 @@ func (r *decoder) applicationRoles(s *service, callers []caller) (roles []string
 		}
 	}
 	command := r.commandOf(s)
-	common := fmt.Sprintf("%q %q %s", slices.Sorted(maps.Keys(names)), s.publicHosts, r.namedIn(s, shardName))
+	common := fmt.Sprintf("%q %q %s", slices.Sorted(maps.Keys(names)), s.publicHosts, r.shardOf(s))
 	if group != "" { // the proxy is evidence enough, whatever else calls a member
 		roles = append(roles, balancedKey+group+" "+stemOf(command))
 	}

@@ -119,9 +119,7 @@ func (c *call) share(requests map[string]int) float64 {
 	for entry, n := range requests {
 		all += n
 		allCalling += calling[entry]
-		if n >= minRequests {
-			share = max(share, float64(calling[entry])/float64(n))
-		}
+		share = max(share, float64(calling[entry])/float64(max(n, minRequests))) // a few requests prove little
 	}
 	if all < minRequests || float64(c.detached) > maxDetached*float64(attached) {
 		return 0
