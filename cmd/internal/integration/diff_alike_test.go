@@ -32,12 +32,13 @@ func expectCondition(t *testing.T, old, changed, condition string, isTrue bool) 
 
 func pick(r *rand.Rand, choices ...string) string { return choices[r.IntN(len(choices))] }
 
-// TestNewHoursDoNotDecide checks that a condition depends on the design, unless the new hours reach into a maintenance.
-func TestNewHoursDoNotDecide(t *testing.T) {
+// TestNewHoursHideNothing checks that a worse design is rejected in any hours, and another only if its total rises.
+func TestNewHoursHideNothing(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	t.Chdir(t.TempDir())
 	weekdays := []string{office, "hours mon-fri 08:00-19:00", "hours tue 09:00-12:00"}
 	hours := slices.Concat([]string{""}, weekdays, []string{"hours sat-sun 00:00-12:00"})
+	perWeek := []int{168, 50, 55, 3, 24}
 	r := rand.New(rand.NewPCG(3, 0))
 	for i := range modeltest.Sample(6, 25) {
 		order := r.Perm(len(hours))
@@ -50,8 +51,10 @@ func TestNewHoursDoNotDecide(t *testing.T) {
 			return withShop(db, "downtime costs 9/h\n"+schedule+"\n"+hours[order[hoursIndex]])
 		}
 		condition := pick(r, "availability drops", "downtime rises", "outages rises", "total_cost rises")
+		hadMaintenance := schedule != "" && !slices.Contains(weekdays, hours[order[0]]) // which outweighs db
 		for _, days := range []int{30, 90, 180} {
-			expectCondition(t, design(90, 0), design(days, 1), condition, days < 90)
+			totalRises := condition != "availability drops" && !hadMaintenance && perWeek[order[1]]*90 > perWeek[order[0]]*days
+			expectCondition(t, design(90, 0), design(days, 1), condition, days < 90 || totalRises)
 		}
 	}
 }

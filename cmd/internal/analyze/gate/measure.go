@@ -33,7 +33,7 @@ func (f *Finding) checkPair(changes *judge.Changes, p judge.Pair) {
 		f.add(Redefined, name)
 	}
 	failsSooner := Condition{Measure: model.MTTF, Direction: Drops}
-	assumesRepair := f.Measure.AssumesRepair() && f.watchesHarm()
+	assumesRepair := f.Measure.AssumesRepair() && f.watchesDecrease() == f.Measure.MoreIsBetter()
 	if assumesRepair && changes.After.EndsDown(name) && failsSooner.compare(changes, p) != False {
 		f.add(Unrepaired, name)
 	}
@@ -112,9 +112,6 @@ func (c Condition) compare(changes *judge.Changes, p judge.Pair) Reason {
 func (c Condition) watchesDecrease() bool {
 	return c.Direction == Drops || c.Direction == Worsens && c.Measure.MoreIsBetter()
 }
-
-// watchesHarm reports whether c is about a change for the worse.
-func (c Condition) watchesHarm() bool { return c.watchesDecrease() == c.Measure.MoreIsBetter() }
 
 // allowedChange returns how much c lets the measure of t change from old, in the unit of the measure. The result is a
 // range, because old may be known only within bounds.
