@@ -35,9 +35,11 @@
 //     to a dense matrix when the rest is nearly full. It is used if it needs to touch at most 5 million rates.
 //   - Multilevel iteration handles larger chains, and solves a million states in seconds. It alternates between two
 //     steps on several levels: Gauss-Seidel sweeps, and lumping states that are closely coupled (Takahashi 1975;
-//     Koury, McAllister and Stewart 1984; Horton and Leutenegger 1994; Stewart 1994). Like elimination, it only adds,
-//     multiplies and divides positive numbers. So at its fixed point, each probability has only rounding errors. If
-//     the iteration converges badly, the solver tries elimination again with a larger budget.
+//     Koury, McAllister and Stewart 1984; Horton and Leutenegger 1994; Stewart 1994). The sweeps follow the likely
+//     transitions, so that one sweep covers a whole series of repairs. A state never joins a partner that sends it less
+//     than a fifth of its largest inflow, because no level could then balance the two. Like elimination, the iteration
+//     only adds, multiplies and divides positive numbers. So at its fixed point, each probability has only rounding
+//     errors. If it converges badly, the solver tries elimination again with a larger budget.
 //
 // # Transient solutions
 //
