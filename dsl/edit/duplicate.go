@@ -18,7 +18,7 @@ var errNoFiles = errors.New("other files are not read")
 // A use is a place where an expression names a component.
 type use struct {
 	name            syntax.Segment // the segment of the reference that names the component
-	inRedundantList bool           // it is a member of a `k of` or `any of` list
+	inRedundantList bool           // it is a member of a list of which any one member is enough
 	replaceable     bool           // any expression may replace it
 	forFailoverOnly bool           // it is needed only for the failovers of a standby
 	inNetwork       bool           // it is a node of a network, which must be a single component
@@ -205,6 +205,7 @@ type useFinder struct {
 	text    *Text
 	name    *dsl.Name
 	context map[*syntax.Ref]use // what the enclosing syntax says about each reference
+	voters  *syntax.Members     // of the latest statement that counts its members without `k of`
 	found   []use
 }
 
@@ -229,6 +230,8 @@ func (f *useFinder) visitStatements(list []syntax.Statement) {
 			f.mark(use{replaceable: true, forFailoverOnly: true}, s.Needs...)
 		case *syntax.System:
 			f.mark(use{replaceable: true}, s.Value)
+		case *syntax.Quorum, *syntax.Vote, *syntax.BFT:
+			f.voters, _ = syntax.Group(s)
 		}
 		syntax.Structures(s, f.visitExpr)
 	}
@@ -255,7 +258,9 @@ func (f *useFinder) visitExpr(x syntax.Expr) {
 	case *syntax.Members:
 		// `all of` is a series, so its items are plain uses and not members of a redundant list.
 		isSeries := x.Word == "all"
-		f.mark(use{inRedundantList: !isSeries, replaceable: isSeries}, x.List...)
+		// In `2 of (a, b, c)`, an array c[2] would have two votes, so c must stay one member.
+		countsMembers := x == f.voters || x.K != nil && f.text.sourceOf(x.K) != "1"
+		f.mark(use{inRedundantList: !isSeries && !countsMembers, replaceable: isSeries}, x.List...)
 	case *syntax.Series:
 		f.mark(use{replaceable: true}, x.Items...)
 	case *syntax.Parallel:

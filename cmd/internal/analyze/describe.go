@@ -105,11 +105,12 @@ func joinedStandby(rater *answer.Rater, fix model.Improvement) string {
 }
 
 // addedWarnings returns the warnings and the notes on retry storms that the model has with the edits after, beyond those
-// that it has with the edits before. An old warning with other numbers in it is not added.
+// that it has with the edits before. An old warning with other numbers in it is not added, and neither is one on a
+// name that nothing uses any more, which is no risk of the design.
 func addedWarnings(rater *answer.Rater, before, after []model.Edit) (added []model.Diagnostic) {
 	warningsWith := func(edits []model.Edit) []model.Diagnostic {
 		return lists.Filter(rater.Diagnostics(edits), func(d model.Diagnostic) bool {
-			return d.Severity == model.Warning || d.Code == dsl.RetryStorm
+			return d.Severity == model.Warning && !summary.IsAboutUnusedName(d) || d.Code == dsl.RetryStorm
 		})
 	}
 	for _, now := range lists.Group(warningsWith(after), func(d model.Diagnostic) string { return d.Code }) {

@@ -197,3 +197,6 @@ func ShareRow(a, b model.Improvement) bool {
 	return !namesSetting && !namesSeveral && !namesMode &&
 		a.Simulated == nil && b.Simulated == nil && sameChange && a.Subject.Cause == b.Subject.Cause && sameEffect
 }
+
+// IsAboutUnusedName reports whether d warns that nothing refers to a declaration.
+func IsAboutUnusedName(d model.Diagnostic) bool { return d.Code == UnusedCode || d.Code == "W122" }
