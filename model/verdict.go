@@ -53,7 +53,7 @@ type Verdict struct {
 	Enough    bool          // the requirement would be met with the Remedy
 	Together  *Plan         // a few changes that would meet it, if the Remedy is not enough; nil if none are known
 	Breaks    []string      // the requirements that are met now, but would be missed with Together, or else with the Remedy
-	NoRemedy  string        // a phrase that says why there is no Remedy; "" if there is one, or if none was wanted
+	NoRemedy  string        // a phrase that says why there is no Remedy; "" if there is one, or if no reason is known
 
 	// For a model whose params (inputs) are uncertain, so that the requirement is met for only some of their values.
 	Cases  *float64 // the probability that the params meet the requirement; nil if it was not requested

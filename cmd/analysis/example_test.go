@@ -123,6 +123,26 @@ func ExampleModel_Improve() {
 	// change: db
 }
 
+// This example finds out how often a database must be backed up.
+func ExampleModel_Improve_meetAll() {
+	const text = `
+component db { fails every 2y repair 1h loses data  backup every 1d restore 3h }
+service shop { needs db }
+require db.rpo <= 4h`
+	ctx := context.Background()
+	m, err := analysis.Parse(ctx, "shop.nines", []byte(text), analysis.Options{MeetAll: true})
+	if err != nil {
+		log.Fatal(err)
+	}
+	improvements, err := m.Improve(ctx)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(improvements.WholePlan.Status, improvements.WholePlan.Changes)
+	// Output:
+	// pass [cut the backup interval of db from 1 d to 4 h]
+}
+
 // This example cross-checks the results by simulation.
 func ExampleModel_Verify() {
 	ctx := context.Background()

@@ -21,8 +21,26 @@ type Improvements struct {
 	// Otherwise such plans are in Plans. Each has a Goal.
 	Advice []model.Plan
 
+	// WholePlan is the plan for all requirements together. It is nil unless [Options.MeetAll] is set.
+	WholePlan *WholePlan
+
 	// Diagnostics holds the warnings and notes about the model and the plans.
 	Diagnostics []model.Diagnostic
+}
+
+// A WholePlan is a set of changes with which a model meets all its selected requirements.
+type WholePlan struct {
+	// Status is model.Pass if the changed model passes [Model.Check], and model.Undecided if that would be undecided. It is
+	// model.Fail if there is no plan, or only one with lower failure rates. The changes are then those that come closest.
+	Status model.Status
+
+	Changes []string     // each change in words, the least effort first
+	Edits   []model.Edit // of the source, for all changes
+
+	// Before and After have the verdict on each requirement, without and with the changes. The requirements of After
+	// belong to Changed, the model with the changes.
+	Before, After []model.Verdict
+	Changed       *model.System
 }
 
 // Improve looks for a few changes that together reach an availability target, as `nines improve --format json` does.
@@ -32,6 +50,8 @@ type Improvements struct {
 // each top-level service if none is selected. If Goal is not set, the targets come from the model's
 // requirements on availability, downtime, outages, MTTF and reliability.
 //
+// With [Options.MeetAll], Improve also makes one plan for all requirements, of whatever kind. Plans may then be empty.
+//
 // The error is an [*Error] if there is no target, or if the model is not in the nines language.
 func (m *Model) Improve(ctx context.Context) (*Improvements, error) {
 	return run(ctx, m, func(a *analyze.Analyzer) (*Improvements, error) {
@@ -39,11 +59,21 @@ func (m *Model) Improve(ctx context.Context) (*Improvements, error) {
 		if m.options.Goal > 0 {
 			opts.Allowed = complement(m.options.Goal) // the allowed unavailability
 		}
+		opts.MeetAll = m.options.MeetAll
 		found, err := a.Improve(ctx, opts)
+		if err == nil && opts.MeetAll {
+			err = a.MeetAll(ctx, found, opts)
+		}
 		if err != nil {
 			return nil, err
 		}
 		all := &Improvements{Plans: found.Plans, Diagnostics: slices.Concat(a.Diagnostics, found.Notes)}
+		if p := found.Whole; p != nil {
+			all.WholePlan = &WholePlan{Status: p.Status, Edits: p.Edits(), Before: p.Before, After: p.After, Changed: p.System}
+			for _, c := range p.Changes {
+				all.WholePlan.Changes = append(all.WholePlan.Changes, c.Action(nil))
+			}
+		}
 		for _, plan := range found.Further {
 			if plan.Goal != nil {
 				all.Advice = append(all.Advice, plan)

@@ -52,6 +52,9 @@ type Options struct {
 	// each service that has an availability or downtime requirement.
 	Goal float64
 
+	// MeetAll makes Improve also look for one plan that meets all requirements (--meet-all). It excludes Goal.
+	MeetAll bool
+
 	// Keep names the components, services and scenarios that Improve must leave alone (--keep).
 	Keep []string
 
@@ -99,6 +102,7 @@ func (o *Options) validate() error {
 		{isShare(o.Precision), "Precision", "be at least 0 and below 1, such as 0.01"},
 		{isShare(o.Sure), "Sure", "be at least 0 and below 1, such as 0.9"},
 		{isShare(o.Goal), "Goal", "be at least 0 and below 1, such as 0.9999"},
+		{o.Goal == 0 || !o.MeetAll, "Goal", "be 0 if MeetAll is set"},
 	}
 	for _, tolerated := range o.Soften {
 		if tolerated < 0 {

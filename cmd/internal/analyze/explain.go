@@ -93,6 +93,9 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 		if err := a.summarizeExplained(ctx, e, opts.SummarizeAll); err != nil {
 			return nil, err
 		}
+		half, cancel := answer.HalfTime(ctx)
+		defer cancel()
+		a.addLevers(half, &e.Story)
 		e.Notes = append(e.Notes, a.Caveats(ctx)...)
 	}
 	return e, nil

@@ -33,6 +33,11 @@ type ImproveOptions struct {
 	Soften     []Softening // the dependencies that a plan may soften
 	Fewest     bool        // minimize the number of changes, regardless of prices and second vendors
 
+	MeetAll bool // the caller will call MeetAll, so goals that cannot be planned for are no error
+
+	// MayMeetAll is like MeetAll, but only if a requirement is not met and there is no goal at all. Improved.Plans is then nil.
+	MayMeetAll bool
+
 	reported []*model.Requirement // the requirements that a plan names if it leaves them missed; nil means the selected ones
 }
 
@@ -51,6 +56,8 @@ type Improved struct {
 	// effect on Reached, or on the model that a command writes.
 	Further []model.Plan
 
+	Whole *summary.WholePlan // see Analyzer.MeetAll
+
 	Notes []model.Diagnostic
 
 	model *compiled.Model // the model before any change
@@ -67,9 +74,9 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 	if err := a.checkKeep(opts.Keep); err != nil {
 		return nil, err
 	}
-	goals, err := a.goals(ctx, opts)
-	if err != nil {
-		return nil, err
+	goals := a.goals(ctx, opts)
+	if goals == nil && !opts.MeetAll && !(opts.MayMeetAll && a.missesAny(ctx)) {
+		return nil, a.noGoalError(ctx, a.Watched())
 	}
 	improved := &Improved{model: a.Model, text: a.Editable(ctx)}
 	softenings, err := softeningFixes(improved.text, opts.Soften)
@@ -85,7 +92,8 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 	})
 	// The advice comes last and by itself, so that it has no effect on the other plans.
 	for _, group := range lists.Group(goals, func(g goal) bool { return g.isAdvice }) {
-		if err := a.addImproved(ctx, improved, group, search, opts.Failover); err != nil {
+		err := a.addImproved(ctx, improved, group, search, opts.Failover)
+		if err != nil && !(opts.MeetAll && failure.IsNoResult(err)) {
 			return nil, err
 		}
 		if improved.Partial() {
@@ -507,18 +515,18 @@ func (im *Improved) Reached() bool {
 	return !slices.ContainsFunc(im.Plans, func(plan model.Plan) bool { return !judge.SeemsReached(&plan) })
 }
 
-// ChangedModel returns the text of the model with the changes of a plan, to be saved as the file destination. The text
+// ChangedModel returns the text of the model with the edits of a plan, to be saved as the file destination. The text
 // includes the overridden params and the scenario. It returns an error in these cases:
 //
 //   - The plan also changes another file.
 //   - A model with `use` statements would move to another folder.
 //   - The params or the scenario cannot be written into the text.
-func (im *Improved) ChangedModel(plan *model.Plan, destination string) ([]byte, error) {
+func (im *Improved) ChangedModel(edits []model.Edit, destination string) ([]byte, error) {
 	file := im.model.Paths[0]
 	source := im.model.Text()
 	changed := source
 	var otherFiles []string
-	for name, text := range im.text.Apply(plan.Edits()) {
+	for name, text := range im.text.Apply(edits) {
 		if name == file {
 			changed = text
 		} else {

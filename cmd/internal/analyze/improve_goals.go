@@ -6,7 +6,6 @@ import (
 	"errors"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/improve"
@@ -72,9 +71,8 @@ func (g goal) isSimulated(ctx context.Context, rater *answer.Rater) bool {
 }
 
 // goals returns the goals to plan for. If opts.Allowed is set, it applies to the watched services or, with
-// opts.AllTargets, to all top-level services. Otherwise the goals come from the requirements on the selected services,
-// and it is an error if there are none.
-func (a *Analyzer) goals(ctx context.Context, opts ImproveOptions) ([]goal, error) {
+// opts.AllTargets, to all top-level services. Otherwise the goals come from the requirements on the selected services.
+func (a *Analyzer) goals(ctx context.Context, opts ImproveOptions) []goal {
 	sys := a.System
 	names := a.Watched()
 	decisive := summary.Watched(sys, a.Targets)
@@ -87,7 +85,7 @@ func (a *Analyzer) goals(ctx context.Context, opts ImproveOptions) ([]goal, erro
 		for _, name := range names {
 			goals = append(goals, goal{name: name, allowed: opts.Allowed, isAdvice: !slices.Contains(decisive, name)})
 		}
-		return goals, nil
+		return goals
 	}
 	for _, t := range sys.Targets {
 		if !a.isSelected(t.Name) {
@@ -103,11 +101,13 @@ func (a *Analyzer) goals(ctx context.Context, opts ImproveOptions) ([]goal, erro
 			goals = append(goals, g)
 		}
 	}
-	goals = append(goals, a.goalsOnOutages(ctx, goals != nil)...)
-	if goals != nil {
-		return goals, nil
-	}
-	return nil, a.noGoalError(ctx, names)
+	return append(goals, a.goalsOnOutages(ctx, goals != nil)...)
+}
+
+// missesAny reports whether some selected requirement is not known to be met.
+func (a *Analyzer) missesAny(ctx context.Context) bool {
+	story, _ := a.Story(ctx)
+	return story.Status() == model.Fail || story.Status() == model.Undecided
 }
 
 // goalsOnOutages returns a goal for each selected target with a limit on its outages. As advice, there are goals only
@@ -169,8 +169,8 @@ func (a *Analyzer) higherTarget(ctx context.Context, name string) string {
 	return summary.NextNine(down.Value)
 }
 
-// noGoalError returns an error that explains why the requirements set no goal. It names those that are not met,
-// or else suggests the flag --to for the services in names.
+// noGoalError returns an error that explains why the requirements set no goal. It suggests the flag --to for the services
+// in names.
 func (a *Analyzer) noGoalError(ctx context.Context, names []string) error {
 	if len(names) == 0 {
 		component := "db"
@@ -181,22 +181,7 @@ func (a *Analyzer) noGoalError(ctx context.Context, names []string) error {
 			"There is nothing to improve, because the model has no service or system.")
 	}
 	story, _ := a.Story(ctx) // There is no goal, whatever the verdicts are.
-	var unmet []string
-	for _, same := range lists.Group(story.Verdicts, func(v model.Verdict) model.Status { return v.Status }) {
-		var texts []string
-		for _, v := range same {
-			texts = append(texts, "`"+story.TextOf(v.Requirement)+"`")
-		}
-		if status := same[0].Status; status != model.Pass {
-			unmet = append(unmet, summary.StatusVerb(status)+" "+lists.And(texts))
-		}
-	}
-	example := "`--to " + a.higherTarget(ctx, names[0]) + "`"
-	if unmet != nil {
-		return failure.Invalid("Run `nines check` for fixes, or give a target such as "+example+".",
-			"The model %s, but `nines improve` plans only for downtime, outages and time to failure.", strings.Join(unmet, ", and "))
-	}
-	hint := "Give a target, such as " + example + "."
+	hint := "Give a target, such as `--to " + a.higherTarget(ctx, names[0]) + "`."
 	if slices.ContainsFunc(story.Verdicts, func(v model.Verdict) bool { return summary.FocusOn(v.Requirement).IsSet() }) {
 		return failure.Invalid(hint, "There is nothing to improve, because the model has no outages to limit.")
 	}

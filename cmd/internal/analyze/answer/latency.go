@@ -21,6 +21,7 @@ func (d *decider) answers(ctx context.Context, q *model.Requirement) (model.Verd
 	if err != nil {
 		return model.Verdict{Requirement: q, Status: model.Undecided, Reason: err.Error()}, nil
 	}
+	c.IsRough = d.opts.RoughValues && d.opts.Effort == Limited
 	question := Question{Measures: []model.Measure{}, LongRun: true}
 	solved, err := d.solveChecked(ctx, c.System, question)
 	if err != nil {
@@ -46,7 +47,7 @@ func (d *decider) answers(ctx context.Context, q *model.Requirement) (model.Verd
 		return v, nil
 	}
 	v.Remarks = []string{fmt.Sprintf("%s slow, %s failed", roughShare(found.Slow), roughShare(found.Failed))}
-	if v.Status == model.Fail {
+	if v.Status == model.Fail && d.opts.Effort != Limited { // A search does not read the cause.
 		v.Remarks = append(v.Remarks, "main cause: "+d.causeOfLateRequests(ctx, c, found))
 	}
 	v.Remarks = append(v.Remarks, "assumes no queueing, and calls in sequence")

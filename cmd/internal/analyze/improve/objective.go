@@ -14,8 +14,7 @@ import (
 // maxForObjective limits the changes that are rated for one objective.
 const maxForObjective = 6
 
-// objectiveCandidates returns the changes that may help to meet the objective, the most promising first. If none can, it
-// records the reason in the verdict.
+// objectiveCandidates returns the changes that may help to meet the objective, the most promising first.
 func (p *planner) objectiveCandidates(v *model.Verdict) []model.Improvement {
 	l, err := p.opts.Rater.Fixes(p.ctx, answer.FixQuestion{Target: p.target.Name, Unrated: true})
 	if err != nil || v.Value == nil {
@@ -28,8 +27,7 @@ func (p *planner) objectiveCandidates(v *model.Verdict) []model.Improvement {
 	}
 	unchanged, _ := p.opts.Rater.Unchanged(p.ctx, p.target.Name) // without its causes, the fixes keep their order
 	if excess := v.Value.Complement.Value - q.Bound.Q; q.Latency != nil && unchanged.Down.Value < excess/2 {
-		v.NoRemedy = "it takes faster answers, and nines tries only changes that prevent failures"
-		return nil
+		return nil // It takes faster answers, and these changes only prevent failures.
 	}
 	if q.Latency == nil { // The share of long outages depends on their length, not on their number or their reach.
 		fixes = slices.DeleteFunc(fixes, func(fix model.Improvement) bool {

@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"math"
 	"slices"
 
 	"nines/model"
@@ -22,6 +23,8 @@ const (
 	refinement  = 4
 	maxWork     = 1 << 21 // the total length of the convolutions on one grid; it takes about half a second
 	wantedWidth = 2e-4    // of the bounds, relative to the share of requests that are slow or fail
+	roughWidth  = 0.02    // the same for a rough calculation
+	clearMargin = 10      // the multiples of that width by which it must be clear of the requirement
 )
 
 // A Calculation answers one requirement with `answers within`.
@@ -29,9 +32,13 @@ type Calculation struct {
 	// System has the targets whose unavailabilities Answer needs. The first is the target of the requirement.
 	System *model.System
 
+	// IsRough lets Answer stop at wider bounds, if they are far from the share of late requests that is allowed.
+	IsRough bool
+
 	*routing
-	limit float64
-	pools map[int]int // by step that retries on other members: the target that is down while any member is
+	limit   float64
+	allowed float64     // the share of requests that may be late
+	pools   map[int]int // by step that retries on other members: the target that is down while any member is
 }
 
 // An Answer divides the requests into those that succeed in time, those that are slow and those that fail.
@@ -58,7 +65,7 @@ func New(sys *model.System, q *model.Requirement) (*Calculation, error) {
 	for _, e := range r.events[1:] {
 		s.addEvent(e)
 	}
-	c := &Calculation{System: s.System, routing: r, limit: q.Within, pools: map[int]int{}}
+	c := &Calculation{System: s.System, routing: r, limit: q.Within, allowed: q.Bound.Q, pools: map[int]int{}}
 	for step, count := range visits(r.steps) {
 		if tries := r.steps[step].Tries; count > 0 && tries != nil && tries.Members != nil {
 			c.pools[step] = s.addTarget(s.add(model.NewNode(model.Series, tries.Members...)))
@@ -112,7 +119,8 @@ func (c *Calculation) slowShares(down []model.Value) ([]interval, int) {
 			width += weight * slow.width()
 			late += weight * slow.low
 		}
-		if width <= wantedWidth*late || size == lastGrid || t.work*refinement > maxWork {
+		isClear := c.IsRough && width <= roughWidth*late && clearMargin*width <= math.Abs(late-c.allowed)
+		if isClear || width <= wantedWidth*late || size == lastGrid || t.work*refinement > maxWork {
 			return shares, size
 		}
 	}

@@ -28,10 +28,12 @@ type improveFlags struct {
 	cli.OutputFlags
 	cli.LimitFlags
 	to           flagtype.Share    // the availability to reach
+	hasTarget    bool              // --to is given
 	failoverTime flagtype.Duration // the failover time of an added replica
 	keep         []string          // the names of what must not change
 	soften       softenings
 	fewest       bool             // minimize the number of changes, regardless of prices and second providers
+	meetAll      bool             // make one plan for all requirements
 	all          bool             // show every note
 	write        string           // the file for the changed model, or ""
 	picture      cli.PictureFlags // --plot and the appearance of its chart
@@ -68,14 +70,18 @@ It tries settings such as a canary or a faster failover, more replicas and
 zones, and the model's own scenarios. It adds a second provider only if those
 are not enough. A plan must not break a requirement that is met today.
 
+--meet-all makes one plan for all requirements, so that nines check passes. It
+also moves numbers, such as a backup interval, just as far as needed.
+
 Softening a dependency changes what your product does, so a plan does that only
 where you allow it. --soften NAME lets it make the dependency optional.
 --soften NAME=30m lets it add a queue or cache that rides out 30 minutes.
 
-Without --to, it makes a plan for each availability or downtime requirement,
-also for one that must be met in most windows. It also plans for requirements on
-outages, MTTF and reliability, and then assumes instant failover. If the model
-has both kinds, that second plan is only advice.
+Without --to or --meet-all, it makes a plan for each availability or downtime
+requirement, also for one that must be met in most windows. It also plans for
+requirements on outages, MTTF and reliability, and then assumes instant
+failover. If the model has both kinds, that second plan is only advice. If it
+has neither, or --write would need several plans, --meet-all is implied.
 
 If the model has prices, it minimizes the number of second providers, then the
 number of changes that have no price, such as faster repairs, and then the
@@ -83,7 +89,8 @@ monthly cost.
 
 improve exits with 1 if it finds no plan, and names the remaining causes. It
 exits with 3 if the model lacks an input that is needed to confirm the plan.`,
-		Example: `  nines improve shop.nines --to 99.99%
+		Example: `  nines improve shop.nines --meet-all --write better.nines
+  nines improve shop.nines --to 99.99%
   nines improve shop.nines --to 99.99% --keep payments --write better.nines
   nines improve shop.nines --to 99.99% --soften reviews --soften email=30m`,
 		Args: cli.ExactArguments(1, "one model file", cli.DefaultHint),
@@ -92,6 +99,7 @@ exits with 3 if the model lacks an input that is needed to confirm the plan.`,
 	f.BindScenario(c)
 	flags := c.Flags()
 	flags.Var(&f.to, "to", "the availability `P` to reach, such as 99.99% (default: the model's requirements)")
+	flags.BoolVar(&f.meetAll, "meet-all", false, "make one plan that meets all requirements, of whatever kind")
 	flags.Var(&f.failoverTime, "takeover", "assume that failover to an added replica takes `T`")
 	flags.Lookup("takeover").DefValue = edit.Takeover + ", or none against outages"
 	flags.StringArrayVar(&f.keep, "keep", nil,
@@ -106,6 +114,10 @@ exits with 3 if the model lacks an input that is needed to confirm the plan.`,
 	f.LimitFlags.Bind(c)
 	f.OutputFlags.Bind(c, render.Formats(new(plans.Improved))...)
 	c.PreRunE = func(c *cobra.Command, args []string) error {
+		if f.meetAll && flags.Changed("to") {
+			return exit.Usage("Remove `--to`, and state the target in the model, as in `slo shop 99.99%`.",
+				"`--meet-all` aims at the model's requirements, so it cannot be combined with `--to`.")
+		}
 		return p.PlanWrites(c, args,
 			cli.Destination{Flag: "output"},
 			cli.Destination{Flag: "write", Replaces: cli.AnyFile},
@@ -115,6 +127,7 @@ exits with 3 if the model lacks an input that is needed to confirm the plan.`,
 		if !flags.Changed("takeover") { // The default depends on the goal.
 			f.failoverTime.Text = ""
 		}
+		f.hasTarget = flags.Changed("to")
 		return improve(p, files, f)
 	}
 	p.AllowDefaultModel(c, cli.DefaultModel{})
@@ -141,7 +154,7 @@ func improve(p *cli.Program, files []string, f *improveFlags) error {
 	a.Limits = f.Limits
 	defer p.ShowEarlyAnswer(a)()
 	needsOnePlan := f.write != "" || f.picture.File != "" // --write or --plot
-	improved, err := a.Improve(p.Ctx, analyze.ImproveOptions{
+	opts := analyze.ImproveOptions{
 		Allowed: f.to.Complement(), // the allowed unavailability
 		// JSON has a plan for every top-level service, because a program may look up any of them.
 		AllTargets: f.Format.Value == "json" && !needsOnePlan,
@@ -149,26 +162,35 @@ func improve(p *cli.Program, files []string, f *improveFlags) error {
 		Keep:       f.keep,
 		Soften:     f.soften,
 		Fewest:     f.fewest,
-	})
+		MeetAll:    f.meetAll,
+		MayMeetAll: !f.hasTarget,
+	}
+	improved, err := a.Improve(p.Ctx, opts)
 	if err != nil {
 		return err
 	}
-	r := present.Improved(a, improved)
-	r.Complete = f.all
-	r.IsDrawn = f.picture.File != ""
-	r.HasFailoverTime = f.failoverTime.Text != ""
-	r.Diagnostics = append(r.Diagnostics, a.Caveats(p.Ctx)...)
-	if f.keep == nil && !r.HasFailoverTime && f.write == "" { // The fixes of check know none of these.
-		r.SetMisses(a.MissesWithoutPlan(p.Ctx, improved))
+	_, severalPlans := onlyPlan(improved.Plans)
+	writesSeveral := f.write != "" && improved.Reached() && severalPlans != nil && !f.hasTarget
+	if !improved.Partial() && (f.meetAll || improved.Plans == nil || writesSeveral) {
+		return meetAll(p, a, improved, opts, f)
+	}
+	r := newImproveReport(p, a, improved, f)
+	isPlain := !f.hasTarget && !needsOnePlan && f.Format.Value != "json"
+	if isPlain && !improved.Partial() && summary.LeaveMiss(improved.Plans) {
+		r.Whole = a.SuggestWholePlan(p.Ctx, improved, opts)
+		if !r.Whole.IsFound() {
+			r.SavingCommand = ""
+		}
 	}
 
 	reached := improved.Reached()
 	if f.write != "" && reached {
-		if err := writeImproved(p, files[0], f.write, improved); err != nil {
+		plan, err := onlyPlan(improved.Plans)
+		if err != nil {
 			return err
 		}
-		if !p.Stop.KeptFile {
-			r.Written = f.write
+		if err := writeImproved(p, a, improved, plan.Edits(), r, f); err != nil {
+			return err
 		}
 	}
 	if f.picture.File != "" {
@@ -184,15 +206,30 @@ func improve(p *cli.Program, files []string, f *improveFlags) error {
 			return err
 		}
 	}
-	// With `--write -`, the changed model has gone to standard output, so the report must not follow it there.
-	modelWentToStdout := f.write == cli.Stdio && reached
-	reportGoesToStdout := f.OutputFlags.File == cli.Stdio
-	if !modelWentToStdout || !reportGoesToStdout {
-		if err := p.Publish(r, &f.OutputFlags); err != nil {
-			return err
-		}
+	if err := publishImproved(p, r, f, reached); err != nil {
+		return err
 	}
 	return improveOutcome(p, improved, f)
+}
+
+func newImproveReport(p *cli.Program, a *analyze.Analyzer, improved *analyze.Improved, f *improveFlags) *plans.Improved {
+	r := present.Improved(a, improved)
+	r.Complete = f.all
+	r.IsDrawn = f.picture.File != ""
+	r.HasFailoverTime = f.failoverTime.Text != ""
+	r.Diagnostics = append(r.Diagnostics, a.Caveats(p.Ctx)...)
+	if !f.hasTarget {
+		r.SavingCommand = r.MeetAllCommand(f.write, f.steering()...)
+	}
+	return r
+}
+
+// publishImproved writes the report, unless `--write -` has put the changed model in its place.
+func publishImproved(p *cli.Program, r *plans.Improved, f *improveFlags, isSaved bool) error {
+	if isSaved && f.write == cli.Stdio && f.OutputFlags.File == cli.Stdio {
+		return nil
+	}
+	return p.Publish(r, &f.OutputFlags)
 }
 
 // improveOutcome returns the error that sets the exit code of improve. It is nil if the search was not cut short and
@@ -208,20 +245,20 @@ func improveOutcome(p *cli.Program, improved *analyze.Improved, f *improveFlags)
 		return nil
 	case f.write != "":
 		hint := "Choose a lower target with `--to`."
-		if plan := &improved.Plans[0]; summary.NeedsMoreReplicas(plan) {
+		if !f.hasTarget {
+			hint = "Add `--meet-all`, which tries larger changes."
+		} else if summary.NeedsMoreReplicas(&improved.Plans[0]) {
 			hint = "Make the changes by hand, and run the command again."
-		} else if plan.Goal != nil {
-			hint = "Relax the requirement, or add your own change as a `scenario`."
 		}
 		return exit.Unmet(hint, "%s was not written, because no plan reaches the target.", f.write)
 	}
 	return &exit.Error{Code: exit.CodeUnmet}
 }
 
-// onlyPlan returns the only plan that has changes, or the first plan if none has. It returns an error if several plans
+// onlyPlan returns the only plan that has changes, or an empty plan if none has. It returns an error if several plans
 // have changes.
 func onlyPlan(plans []model.Plan) (*model.Plan, error) {
-	only := &plans[0]
+	only := new(model.Plan)
 	var names []string
 	for i := range plans {
 		if len(plans[i].Steps) > 0 {
@@ -236,16 +273,16 @@ func onlyPlan(plans []model.Plan) (*model.Plan, error) {
 	return only, nil
 }
 
-// writeImproved applies the only plan that has changes to the model in the file source, and saves the result as
-// target. It returns an error if several plans have changes.
-func writeImproved(p *cli.Program, source, target string, improved *analyze.Improved) error {
-	plan, err := onlyPlan(improved.Plans)
-	if err != nil {
-		return err
+// writeImproved saves the model with some edits as the file of --write, and records that in r.
+func writeImproved(
+	p *cli.Program, a *analyze.Analyzer, improved *analyze.Improved, edits []model.Edit, r *plans.Improved, f *improveFlags,
+) error {
+	text, err := improved.ChangedModel(edits, f.write)
+	if err == nil {
+		err = p.Write(f.write, textfile.WithEnds(text, p.Files.LineEndings[a.Paths[0]]))
 	}
-	text, err := improved.ChangedModel(plan, target)
-	if err != nil {
-		return err
+	if err == nil && !p.Stop.KeptFile {
+		r.Written = f.write
 	}
-	return p.Write(target, textfile.WithEnds(text, p.Files.LineEndings[source]))
+	return err
 }

@@ -57,6 +57,7 @@ const (
 	NotesKind         // notes with their codes
 	LegendKind        // a line that is added to the header of the document
 	NextKind          // a suggestion of what to run next
+	CommandKind       // the same, if it is a whole command, which stays on one line so that it can be pasted
 )
 
 // Paragraphs returns a block that has only some lines of text. They are laid out like the footnotes of a table.
@@ -81,6 +82,9 @@ func Notes(notes []model.Diagnostic) Block {
 
 // NextStep returns the last line of an output, which suggests what to run next.
 func NextStep(text string) Block { return Block{Kind: NextKind, Footnotes: []string{"Next: " + text}} }
+
+// NextCommand is like NextStep for a whole command.
+func NextCommand(command string) Block { return Block{Kind: CommandKind, Footnotes: []string{command}} }
 
 // WithCaption returns the table with a caption and without its empty columns. A table without rows becomes empty.
 func (t Block) WithCaption(caption ...string) Block {

@@ -48,6 +48,8 @@ func (t Block) WriteMarkdown(b *strings.Builder) {
 		}
 		t.markdownFootnotes(b)
 	case NextKind: // a reader of Markdown is not at a command line
+	case CommandKind:
+		fmt.Fprintf(b, "\nNext: %s\n", CodeSpan(t.Footnotes[0]))
 	default:
 		t.markdown(b)
 	}

@@ -53,6 +53,8 @@ func (t Block) WriteText(b *strings.Builder, style Style) {
 	case NextKind:
 		b.WriteString("\n")
 		style.WriteParagraph(b, " ", t.Footnotes[0], style.Dim)
+	case CommandKind:
+		fmt.Fprintf(b, "\n %s\n", style.Dim.Render("Next: "+t.Footnotes[0]))
 	}
 }
 

@@ -148,6 +148,7 @@ func setDecision(r *checks.Check, d *analyze.Decision) {
 func Explained(a *analyze.Analyzer, e *analyze.Explained) *explained.Explained {
 	r := &explained.Explained{Report: newReport("explain", a.Model)}
 	r.Selected = len(a.Targets) > 0
+	r.IsEditable = a.Source != nil
 	isSummary := e.Chosen != nil
 	r.Timed = isSummary && a.Timed() // only a summary changes when the user asks about a period
 	r.Diagnostics = slices.Concat(a.Diagnostics, e.Notes)
@@ -172,6 +173,7 @@ func setExplanations(r *explained.Explained, e *analyze.Explained, seed uint64) 
 // Improved returns the report of the `improve` command.
 func Improved(a *analyze.Analyzer, improved *analyze.Improved) *plans.Improved {
 	r := &plans.Improved{Report: newReport("improve", a.Model), Plans: improved.Plans, Further: improved.Further}
+	r.Whole = improved.Whole
 	r.Selected = len(a.Targets) > 0
 	r.Diagnostics = slices.Concat(a.Diagnostics, improved.Notes)
 	return r

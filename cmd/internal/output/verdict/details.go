@@ -44,7 +44,7 @@ func (w *Writer) Details() []string {
 	}
 	lines = append(lines, w.Remarks...)
 	if w.Status == model.Fail && w.Remedy == nil && w.NoRemedy != "" && !slices.ContainsFunc(w.Remarks, summary.IsSpareRemark) {
-		lines = append(lines, "no fix, because "+w.NoRemedy)
+		lines = append(lines, "no single fix, because "+w.NoRemedy)
 	}
 	return lines
 }

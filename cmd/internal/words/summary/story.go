@@ -111,6 +111,13 @@ func (s Story) UnmetSLO() string {
 	return ""
 }
 
+// LacksTables reports whether the tables of an explanation say nothing about a requirement. They cover the downtime, the
+// outages and the failures to survive.
+func (s Story) LacksTables(q *model.Requirement) bool {
+	isAboutSurvival := q.Survives != nil && !q.IsObjective()
+	return !IsSLO(s.System, q) && !FocusOn(q).IsSet() && !isAboutSurvival
+}
+
 // SLOGoal is the Goal of a service that has only SLOs.
 const SLOGoal = "SLO"
 

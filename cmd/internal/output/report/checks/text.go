@@ -9,6 +9,7 @@ import (
 
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
@@ -138,37 +139,18 @@ func (c *Check) Assumptions() string {
 	return report.FixAssumptions(list...)
 }
 
-// planHint returns what `nines improve` could add to the fixes of some reports that need a plan.
-func planHint(reports ...Check) string {
-	isUnsolved := func(r report.Requirement) bool { return r.Status == model.Fail && (r.Fix == nil || !r.Fix.Enough) }
-	if slices.ContainsFunc(reports, func(c Check) bool { return slices.ContainsFunc(c.Requirements, isUnsolved) }) {
-		return "nines improve looks for a combination of changes that meets the requirement."
-	}
-	return "nines improve shows whether you can do without another provider."
-}
-
-// hasPartialFix reports whether the fix of some requirement is known to help, but not enough.
-func (c Check) hasPartialFix() bool {
-	return slices.ContainsFunc(c.Requirements, func(r report.Requirement) bool {
-		return r.Fix != nil && r.Fix.HasOutcome() && !r.Fix.Enough && r.Fix.Undecided == "" && !r.Fix.AfterSpare
-	})
-}
-
-// needsPlan reports whether `nines improve` may do better for a missed requirement than a single fix, which is not enough or
-// takes a second provider.
+// needsPlan reports whether the fixes alone are not known to lead to a passing check, and `nines improve` may do so. That
+// is so if several requirements are missed, or if the fix is missing, falls short or has a drawback.
 func (c Check) needsPlan() bool {
-	return slices.ContainsFunc(c.Requirements, func(r report.Requirement) bool {
-		if r.Status != model.Fail || !strings.HasSuffix(r.File, ".nines") {
-			return false
-		}
-		isWindowed := r.Limit != nil
-		if r.Fix == nil {
-			return isWindowed && r.Remedy == nil
-		}
-		_, isSLO := r.ErrorBudget(nil)
-		focus, _ := r.Focus()
-		return (isSLO || isWindowed || focus.IsSet()) && (!r.Fix.Enough || r.Fix.Fallback) && r.Fix.Undecided == "" && r.Together == nil
+	missed := lists.Filter(c.Requirements, func(r report.Requirement) bool {
+		return r.Status == model.Fail && strings.HasSuffix(r.File, ".nines")
 	})
+	if missed == nil || c.Sure || c.Wrong {
+		return false
+	}
+	fix := missed[0].Fix
+	isHarmless := fix != nil && !fix.Fallback && fix.Breaks == nil && fix.Warnings == nil
+	return len(missed) > 1 || !isHarmless || !fix.Enough
 }
 
 // SimulatedLabel marks a simulated value in a table that also has calculated values. The "±" is not enough of a mark,
@@ -240,10 +222,8 @@ func (c *Checks) Text(style layout.Style) string {
 		}
 		layout.NextStep(step).WriteText(&b, style)
 	}
-	if slices.ContainsFunc(c.Reports, Check.needsPlan) {
-		layout.NextStep(planHint(c.Reports...)).WriteText(&b, style)
-	} else if slices.ContainsFunc(c.Reports, Check.hasPartialFix) {
-		layout.NextStep("make the change and run nines check again, which then suggests the next one.").WriteText(&b, style)
+	if i := slices.IndexFunc(c.Reports, Check.needsPlan); i >= 0 {
+		layout.NextCommand(c.Reports[i].MeetAllCommand("")).WriteText(&b, style)
 	}
 	b.WriteString("\n")
 	style.WriteParagraph(&b, "", c.summary(), style.SymbolColor(layout.StatusSymbol(c.status()), t.AtRisk > 0))
@@ -281,7 +261,7 @@ func (c *Checks) Markdown() string {
 			fmt.Fprintf(&b, "\n%s\n", layout.EscapeMarkdown(text))
 		}
 		if m.needsPlan() {
-			fmt.Fprintf(&b, "\nNext: %s\n", planHint(*m))
+			layout.NextCommand(m.MeetAllCommand("")).WriteMarkdown(&b)
 		}
 		layout.Notes(m.WithPlaces(m.verdictNotes())).WriteMarkdown(&b)
 	}

@@ -32,6 +32,7 @@ type Explained struct {
 	Rows         int             // the most rows in a list of cut sets
 	CutsAsked    bool            // the user asked for cut sets, so those that hardly matter are listed too
 	Stopped      bool            // an interrupt or the time limit ended the work, so fixes may be missing
+	IsEditable   bool            // the model is in the nines language
 	Story        summary.Story
 
 	Focuses map[string]*summary.Focused // by service, for those whose causes and fixes are not about the downtime
@@ -72,9 +73,12 @@ func (r *Explained) Document(int) *layout.Document {
 		blocks = append(blocks, v.blocks()...)
 	}
 	blocks = slices.Insert(blocks, min(1, len(blocks)), r.unmet()) // below the summary of the lead
+	misses, missValues := r.missesWithoutTables()
+	blocks = slices.Insert(blocks, 0, misses)
+	values = append(values, missValues...)
 	blocks = append(blocks, r.calls(), r.detectors(), r.requirements(), r.notShown(hidden))
 	notes := shown.explanationNotes(hidden, values, missing)
-	blocks = append(blocks, r.LimitedNotes(notes), layout.NextStep(shown.nextStep()))
+	blocks = append(blocks, r.LimitedNotes(notes), shown.next())
 
 	approximate := slices.Contains(r.System.ApproximatedCalls(), true)
 	header, legend := r.Heading(values, approximate)
@@ -89,10 +93,32 @@ func (r *Explained) Document(int) *layout.Document {
 	return d
 }
 
-// unmet returns the sentences that name the missed and the undecided requirements.
+// missesWithoutTables returns the missed requirements on which the other tables say nothing, with their own causes. It
+// also returns the values that it shows.
+func (r *Explained) missesWithoutTables() (_ layout.Block, values []summary.Shown) {
+	missed := lists.Filter(r.Story.Missed(), func(v model.Verdict) bool { return r.Story.LacksTables(v.Requirement) })
+	if missed == nil {
+		return layout.Block{}, nil
+	}
+	t := layout.Block{Kind: layout.VerdictsKind, Caption: []string{"Missed"}}
+	for _, q := range report.NewRequirements(missed, r.System) {
+		row := r.RowOf(&q)
+		t.Verdicts = append(t.Verdicts, q.LayOut(row, row.Value(), q.CleanDetails()...))
+		if v, isShown := q.ShownValue(); isShown {
+			values = append(values, v)
+		}
+	}
+	t.Verdicts = report.MergeCopyRequirements(t.Verdicts)
+	return t, values
+}
+
+// unmet returns the sentences that name the other missed requirements, and the undecided ones.
 func (r *Explained) unmet() layout.Block {
 	texts := map[model.Status][]string{}
 	for _, v := range r.Story.Verdicts {
+		if v.Status == model.Fail && r.Story.LacksTables(v.Requirement) {
+			continue
+		}
 		texts[v.Status] = append(texts[v.Status], "`"+safe.Text(r.Story.TextOf(v.Requirement))+"`")
 	}
 	list := func(status model.Status) string {
@@ -230,19 +256,22 @@ func (r *Explained) isRelevant(d model.Diagnostic, hidden []model.Target) bool {
 	return aboutShown || !aboutHidden
 }
 
-// nextStep suggests the command to run next: `nines check` for a miss that no plan aims at, or else the first that
-// applies of `nines improve`, --importance and `nines eval --all`.
+// next returns the last line, which names the command for a plan if a requirement is missed.
+func (r *Explained) next() layout.Block {
+	if r.Story.Missed() == nil || !r.IsEditable {
+		return layout.NextStep(r.nextStep())
+	}
+	var flags []string
+	for i := 0; r.Selected && i < len(r.Chosen); i++ {
+		flags = append(flags, "--system", model.ShellWord(r.Chosen[i]))
+	}
+	return layout.NextCommand(r.MeetAllCommand("", flags...))
+}
+
+// nextStep suggests the first that applies of `nines improve`, --importance and `nines eval --all`.
 func (r *Explained) nextStep() string {
-	switch {
-	case r.HasNoTargets():
+	if r.HasNoTargets() {
 		return report.AddService
-	case r.Story.Missed() == nil || r.Story.UnmetSLO() != "":
-	case r.Story.Planned() == "":
-		return "nines check looks for fixes that meet the requirements."
-	case r.Selected:
-		return "nines improve --system " + model.ShellWord(safe.Text(r.Story.Planned())) + " combines fixes."
-	default:
-		return "nines improve looks for changes that meet the requirement."
 	}
 	for i := range r.Explanations {
 		v := r.ViewOf(&r.Explanations[i])

@@ -4,12 +4,10 @@ package plans
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
-	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
@@ -23,29 +21,12 @@ type Improved struct {
 	Further []model.Plan // advice, which has no effect on the exit code or on the written model
 	Written string       // the file to which the changed model was written; "" for none
 
+	Whole         *summary.WholePlan // the plan for all requirements; may be nil
+	IsWholeOnly   bool               // Whole decides the exit code and the written file, so the text shows no other plan
+	SavingCommand string             // saves such a plan; "" if there is none, or if the user has chosen the target
+
 	HasFailoverTime bool // the user has set the failover time of an added replica
 	IsDrawn         bool // the user has asked for a chart
-
-	misses []*report.Requirement // those that no plan aims for, if they have a fix
-}
-
-// SetMisses adds the fixes for some missed requirements that no plan aims for.
-func (r *Improved) SetMisses(verdicts []model.Verdict) {
-	for _, q := range report.NewRequirements(verdicts, r.System) {
-		if q.Fix != nil {
-			r.misses = append(r.misses, &q)
-		}
-	}
-}
-
-// missesBlock returns the fixes of SetMisses, with their assumptions.
-func (r *Improved) missesBlock() layout.Block {
-	var lines []string
-	for _, q := range r.misses {
-		scope := " for `" + report.RequirementText(q.Text, q.Name) + "`"
-		lines = append(lines, summary.UpperFirst(q.Fix.Lines(scope, math.MaxInt)[0]))
-	}
-	return layout.Paragraphs(lists.WithoutEmpty(append(lines, report.FixAssumptions(r.misses...))...)...)
 }
 
 // requiredMark is in front of a change without which the target cannot be reached.
@@ -53,6 +34,12 @@ const requiredMark = "*"
 
 // Document returns a summary and a table of steps for each plan, followed by the notes and a suggested next command.
 func (r *Improved) Document(int) *layout.Document {
+	if r.IsWholeOnly {
+		alone := *r
+		alone.Plans = nil
+		alone.Further = nil
+		r = &alone
+	}
 	var blocks []layout.Block
 	budgetUsed := func(p model.Plan) float64 {
 		if p.Reached && p.Steps == nil {
@@ -68,12 +55,12 @@ func (r *Improved) Document(int) *layout.Document {
 	for _, p := range slices.SortedStableFunc(slices.Values(r.Plans), worstFirst) {
 		blocks = append(blocks, r.planBlocks(&p)...)
 	}
+	blocks = append(blocks, r.WholeBlocks()...)
 	if r.Written != "" {
 		blocks = append(blocks, layout.Paragraphs(r.savedText()))
 	}
-	blocks = append(blocks, r.missesBlock())
 	blocks = append(blocks, r.furtherBlocks()...)
-	blocks = append(blocks, r.LimitedNotes(r.planNotes()), layout.NextStep(r.nextStep()))
+	blocks = append(blocks, r.LimitedNotes(r.planNotes()), r.next())
 	header := append(r.InputPhrases(), r.exactness())
 	return &layout.Document{Title: r.Model, File: r.File, Header: header, Blocks: blocks}
 }
@@ -92,7 +79,7 @@ func (r *Improved) planBlocks(p *model.Plan) []layout.Block {
 
 // furtherBlocks returns the plans that are only advice, below a sentence that says so.
 func (r *Improved) furtherBlocks() (blocks []layout.Block) {
-	if r.Further == nil {
+	if r.Further == nil || r.Whole.IsFound() {
 		return nil
 	}
 	text := "What follows is only advice, and changes neither the exit code nor what --write saves."
@@ -111,7 +98,7 @@ func (r *Improved) furtherBlocks() (blocks []layout.Block) {
 
 // exactness returns the phrase of the header that says how exact the plans are.
 func (r *Improved) exactness() string {
-	var shown []summary.Shown
+	shown := r.wholeValues()
 	for _, plan := range slices.Concat(r.Plans, r.Further) {
 		p := &plan
 		for _, v := range mainValues(p) {
@@ -131,7 +118,7 @@ func (r *Improved) exactness() string {
 
 // planNotes returns the notes for the values of the plans. One of the routine notes names the simulated plans.
 func (r *Improved) planNotes() []model.Diagnostic {
-	var shown []summary.Shown
+	shown := r.wholeValues()
 	var simulated []string
 	for _, plan := range slices.Concat(r.Plans, r.Further) {
 		p := &plan
@@ -158,9 +145,18 @@ func (r *Improved) planNotes() []model.Diagnostic {
 
 // savedText says where the changed model was written, and which values from the command line it contains.
 func (r *Improved) savedText() string {
-	text := "Saved the model with these changes as " + safe.Text(r.Written) + "."
-	if !slices.ContainsFunc(r.Plans, hasSteps) && r.Further != nil {
-		text = "Saved the model as " + safe.Text(r.Written) + ", without the advice below."
+	file := safe.Text(r.Written)
+	text := "Saved the model with these changes as " + file
+	if !slices.ContainsFunc(r.Plans, hasSteps) && (r.Whole == nil || r.Whole.Changes == nil) {
+		text = "Saved the model without changes as " + file
+	}
+	switch {
+	case r.Whole == nil || r.Whole.Status != model.Pass:
+		text += "."
+	case r.Selected:
+		text += ", which meets the requirements on the selected services."
+	default:
+		text += ", which passes nines check."
 	}
 	var flags []string
 	if r.Scenario != "" {
@@ -177,14 +173,24 @@ func (r *Improved) savedText() string {
 
 func hasSteps(p model.Plan) bool { return len(p.Steps) > 0 }
 
-// nextStep suggests what the user can do next. The first plan that is unfinished or misses its goal decides the
-// suggestion. If all plans reach their goals, it suggests a command or flag that builds on them.
+// next returns the last line, which may be empty.
+func (r *Improved) next() layout.Block {
+	switch {
+	case slices.ContainsFunc(r.Plans, func(p model.Plan) bool { return p.Partial }):
+		return layout.NextStep("run the command again with more time, to finish the search.")
+	case r.Whole != nil:
+		return r.nextAfterWhole()
+	case r.SavingCommand != "" && summary.LeaveMiss(r.Plans):
+		return layout.NextCommand(r.SavingCommand)
+	}
+	return layout.NextStep(r.nextStep())
+}
+
+// nextStep suggests what the user can do next. The first plan that misses its goal decides the suggestion. If all plans
+// reach their goals, it suggests a command or flag that builds on them.
 func (r *Improved) nextStep() string {
 	changing := 0 // plans that have steps
 	for _, p := range r.Plans {
-		if p.Partial {
-			return "run the command again with more time, to finish the search."
-		}
 		if p.Undecided != "" {
 			return "complete the model, and run this command again."
 		}
@@ -226,8 +232,6 @@ func (r *Improved) nextStep() string {
 		return "--system NAME --write FILE saves the model with one of these plans."
 	case changing == 1:
 		return "--write FILE saves the model with these changes."
-	case r.misses != nil:
-		return "change the model, and run nines check."
 	case len(r.Plans) > 0 && r.Plans[0].StillMissed != nil:
 		return "nines check looks for fixes."
 	case len(r.Plans) > 0 && r.Plans[0].Goal != nil:

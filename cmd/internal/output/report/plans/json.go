@@ -13,6 +13,8 @@ type jsonImproved struct {
 	report.Report
 	Plans  []plan `json:"plans"`            // a plan for each service or system that has a target
 	Advice []plan `json:"advice,omitempty"` // the plans for missed requirements on outages, MTTF or reliability, if plans has a target for the availability; they have no effect on the exit code
+
+	Whole *wholePlan `json:"whole_plan,omitempty"` // the plan for all requirements together; if it is present, it alone decides the exit code and the written model
 }
 
 type plan struct {
@@ -59,7 +61,7 @@ type left struct {
 
 // JSONForm returns the value to encode as JSON: the report and its plans.
 func (r *Improved) JSONForm() any {
-	out := jsonImproved{Report: r.Report, Plans: []plan{}}
+	out := jsonImproved{Report: r.Report, Plans: []plan{}, Whole: r.wholeJSON()}
 	for i, p := range slices.Concat(r.Plans, r.Further) {
 		entry := plan{
 			Name:           p.Target.Name,

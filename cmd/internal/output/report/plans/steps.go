@@ -56,6 +56,9 @@ func (r *Improved) Steps(p *model.Plan) layout.Block {
 	return t.DropEmptyColumns()
 }
 
+// takeoverHint names the flag that sets the failover time.
+const takeoverHint = " (set it with --takeover)"
+
 // stepFootnotes returns the lines below the steps of a plan. anyBreakEven says that some step has a BREAK-EVEN price.
 func (r *Improved) stepFootnotes(p *model.Plan, anyBreakEven bool) []string {
 	var lines []string
@@ -80,7 +83,7 @@ func (r *Improved) stepFootnotes(p *model.Plan, anyBreakEven bool) []string {
 	if r.Command != "improve" { // other commands show plans too, but only improve suggests flags
 		return append(lines, explained.AdviceAssumptions(changes, explained.NoFlagHint)...)
 	}
-	sentences := explained.AdviceAssumptions(changes, " (set it with --takeover)") // names the flag that sets the failover time
+	sentences := explained.AdviceAssumptions(changes, takeoverHint)
 	sentences = append(sentences, "--keep NAME excludes a component that you cannot change.")
 	return append(lines, strings.Join(sentences, " "))
 }

@@ -91,23 +91,13 @@ func (r *Improved) requirementRemarks(p *model.Plan) (sentences []string) {
 	case !judge.SeemsReached(p) && p.Breaks == nil && p.Steps != nil: // Such steps may break what is met today.
 		return append(sentences, "With "+theChanges(p)+", the model would also miss "+report.QuotedRequirements(missed)+".")
 	}
-	if p.Steps == nil && r.Further == nil { // The next step says where to find fixes.
-		if missesOnlyOthers(p) {
-			return sentences
-		}
+	if missesOnlyOthers(p) { // The headline names them.
+		return sentences
+	}
+	if p.Steps == nil {
 		return append(sentences, "The model misses "+report.QuotedRequirements(missed)+".")
 	}
-	help := "Run `nines check` for fixes."
-	isAdvised := func(further model.Plan) bool {
-		return further.Goal != nil && slices.Contains(missed, summary.RequirementText(further.Goal.Requirement.Text, further.Target.Name))
-	}
-	if slices.ContainsFunc(r.Further, isAdvised) {
-		help = "See the advice below."
-	}
-	if missesOnlyOthers(p) {
-		return append(sentences, help)
-	}
-	return append(sentences, "The model would still miss "+report.QuotedRequirements(missed)+". "+help)
+	return append(sentences, "The model would still miss "+report.QuotedRequirements(missed)+".")
 }
 
 // downtimeAgainstBudget returns a sentence that compares the yearly downtime before and after the steps of a plan with
@@ -209,7 +199,7 @@ func (r *Improved) searchRemarks(p *model.Plan) []string {
 		return []string{safe.Text("This is undecided: " + p.Undecided + ". " + p.Help)}
 	case p.Breaks != nil && p.Priced && p.Cost != 0:
 		return []string{"The running cost would go " + r.costChange(p) + "."}
-	case p.Breaks == nil && !p.Proven && p.Windows == nil:
+	case p.Breaks == nil && !p.Proven && p.Windows == nil && !r.Whole.IsFound():
 		return []string{"Some changes were not calculated, or only roughly, so a plan may still exist."}
 	}
 	return nil
@@ -243,6 +233,8 @@ func (r *Improved) outcome(p *model.Plan) string {
 		return "reaching " + goal + " takes at least " + r.effortText(p)
 	case p.Breaks != nil:
 		return "the plan found for " + goal + " would break " + safe.Text(model.JoinNames(p.Breaks))
+	case r.Whole.IsFound():
+		return "reaching " + goal + " takes more than the usual fixes"
 	case !p.Proven:
 		return "no plan was found that reaches " + goal
 	case len(p.Steps) == 0:

@@ -26,7 +26,7 @@ type conclusion struct {
 	Reason      string // "It uses 53 % of budget."
 	ActionLabel string // "To meet it:"
 	Action      string // may be ""
-	Others      string // the further missed requirements, which Action does not cover; may be ""
+	Others      string // the further missed requirements, which Action may not cover; may be ""
 }
 
 // rowOf returns what readers see of a requirement. It uses the results at the top of the page.
@@ -124,6 +124,8 @@ func (v *pageData) bestAction() string {
 // fix of `nines check`.
 func (v *pageData) stepsToMeet(s *firstScreen, q *report.Requirement, plan *model.Plan) (label, steps string) {
 	switch {
+	case v.hasWholePlan():
+		return "To meet all requirements:", firstActions(v.Improved.WholeActions()) + "."
 	case plan != nil && plan.Reached:
 		return "To meet it:", v.stepsOf(plan) + providerRemark(plan)
 	case plan != nil && plan.Breaks != nil:
@@ -142,7 +144,7 @@ func (v *pageData) stepsToMeet(s *firstScreen, q *report.Requirement, plan *mode
 // conclusionHasSteps reports whether a requirement is missed, and there is advice on how to meet it.
 func (v *pageData) conclusionHasSteps() bool {
 	for _, q := range v.Required.Reports[0].Requirements {
-		if q.Status == model.Fail && (q.Fix != nil || v.planOf(q.Name) != nil) {
+		if q.Status == model.Fail && (q.Fix != nil || v.hasWholePlan() || v.planOf(q.Name) != nil) {
 			return true
 		}
 	}
@@ -151,7 +153,6 @@ func (v *pageData) conclusionHasSteps() bool {
 
 // stepsOf lists the first steps of a plan in a sentence, and gives its price.
 func (v *pageData) stepsOf(plan *model.Plan) string {
-	const maxSteps = 4
 	var actions []string
 	remark := ""
 	for _, step := range plan.Steps {
@@ -160,14 +161,20 @@ func (v *pageData) stepsOf(plan *model.Plan) string {
 			remark = assumingInstantFailover
 		}
 	}
-	if more := len(actions) - maxSteps; more > 1 {
-		actions = append(actions[:maxSteps], fmt.Sprintf("%d more changes in the plan below", more))
-	}
-	text := strings.Join(actions, "; ") + remark + "."
+	text := firstActions(actions) + remark + "."
 	if plan.Priced && plan.Cost > 0 {
 		text += " That adds " + v.Improved.Money(plan.Cost) + " per month to the running cost."
 	}
 	return text
+}
+
+// firstActions lists the first changes of a plan, and counts the others.
+func firstActions(actions []string) string {
+	const maxListed = 4
+	if more := len(actions) - maxListed; more > 1 {
+		actions = append(actions[:maxListed], fmt.Sprintf("%d more changes in the plan below", more))
+	}
+	return strings.Join(actions, "; ")
 }
 
 // providerRemark returns a space and a sentence if a plan takes a second provider, and otherwise "".

@@ -196,7 +196,7 @@ func (v *pageData) layOut() {
 	v.addSection("scenarios", "Scenarios", v.scenarios())
 	v.addSection("data-loss", "Data loss", tableBlocks(v.Answer.LossTables()...))
 	v.addSection("causes", v.causesTitle(), v.perService(v.causes))
-	v.addSection("plan", v.planTitle(), v.perService(v.plan))
+	v.addSection("plan", v.planTitle(), append(v.wholePlan(), v.perService(v.plan)...))
 	v.addSection("architecture", "Architecture", v.architecture())
 	v.addSection("services", v.servicesTitle(), v.allServices())
 	timeCharts := v.figures(v.TimeCharts)

@@ -204,8 +204,21 @@ func (v *pageData) planOf(name string) *model.Plan {
 	return nil
 }
 
+func (v *pageData) hasWholePlan() bool { return v.Improved != nil && v.Improved.Whole != nil }
+
+// wholePlan shows the plan that meets all requirements, if the page has one.
+func (v *pageData) wholePlan() []block {
+	if !v.hasWholePlan() {
+		return nil
+	}
+	return tableBlocks(v.Improved.WholeBlocks()...)
+}
+
 // planTitle returns the title of the section with the plans and the fixes.
 func (v *pageData) planTitle() string {
+	if v.hasWholePlan() {
+		return "Plan to meet all requirements"
+	}
 	for _, x := range v.explained.Explanations {
 		p := v.planOf(x.Target.Name)
 		if p == nil {

@@ -1,0 +1,244 @@
+// Package dials finds the numbers in a model's source that a plan may move.
+//
+// A dial is such a number, together with a ladder of round values that it may take. Limits, the mission, prices, demand,
+// `up at`, `tolerates`, and the numbers of failure domains and providers are no dials.
+package dials
+
+import (
+	"slices"
+
+	"nines/dsl/syntax"
+	"nines/model"
+)
+
+// A Dial is a number in the source, and the values that a plan may give it.
+type Dial struct {
+	Kind
+	Owners []string  // the declarations that have the number; nil for the `deploys` of all services
+	Users  []string  // other names whose behavior it changes, such as the services that are like an owner
+	Use    model.Pos // of the value in its clause; the edits are elsewhere if that names a param
+	From   Value
+	Rungs  []Rung // the nearest first
+}
+
+// A Kind says what a dial means, and how far it moves.
+type Kind struct {
+	What string // such as "switch time of", which the owner follows
+	Rank int    // as in model.Change.Rank, or FailureRate
+
+	MayHarm    bool // going too far can do harm
+	Removes    bool // it removes replicas
+	FirstSpare bool // it adds the first spare to a group
+
+	reach float64 // the factor of the last rung
+	floor float64 // the lowest rung
+}
+
+// A Rung is one value of a dial.
+type Rung struct {
+	To     Value
+	Factor float64 // by which the value is better than now; above 1
+	Raises bool    // the number rises
+	Edits  []model.Edit
+}
+
+// A Value is a number as a model writes it, such as "2m", and as people read it.
+type Value struct{ Source, Words string }
+
+// The ranks of dials, the least effort first.
+var (
+	setting    = model.Canary.Rank()
+	redundancy = model.OneMore.Rank()
+
+	// Goal is the rank of a number that names a result, such as a repair time, and not a thing to do.
+	Goal = model.HalfRepair.Rank()
+
+	// FailureRate is the rank of a longer time between failures, which comes even after a second provider.
+	FailureRate = model.Fallback.Rank() + 1
+)
+
+// The kinds of dial. Their reach and their floor are judgments of what a team can plausibly do.
+var (
+	backupInterval  = Kind{What: "backup interval of", Rank: setting, floor: 60}
+	detection       = Kind{What: "failover detection time of", Rank: setting, reach: 1. / 30, floor: 5}
+	checkInterval   = Kind{What: "health check interval of", Rank: setting, reach: 1. / 10, floor: 2, MayHarm: true}
+	detectorTimeout = Kind{What: "timeout of", Rank: setting, reach: 1. / 10, floor: 1, MayHarm: true}
+	timeout         = Kind{What: "timeout of", Rank: setting, reach: 4, MayHarm: true}
+
+	lag               = Kind{What: "replication lag of", Rank: Goal, floor: 1}
+	switchTime        = Kind{What: "switch time of", Rank: Goal, reach: 1. / 30, floor: 5}
+	failureDetection  = Kind{What: "time to detect a failure of", Rank: Goal, reach: 1. / 30, floor: 5}
+	repair            = Kind{What: "repair time of", Rank: Goal, reach: 1. / 8, floor: 30}
+	partitionRepair   = Kind{What: "time to repair a partition of", Rank: Goal, reach: 1. / 8, floor: 30}
+	restore           = Kind{What: "restore time of", Rank: Goal, reach: 1. / 8, floor: 60}
+	manualFailover    = Kind{What: "manual failover time of", Rank: Goal, reach: 1. / 8, floor: 300}
+	election          = Kind{What: "election time of", Rank: Goal, reach: 1. / 8, floor: 1}
+	recovery          = Kind{What: "recovery time of", Rank: Goal, reach: 1. / 8, floor: 5}
+	reducedService    = Kind{What: "time of reduced service of", Rank: Goal, reach: 1. / 8, floor: 5}
+	coldStart         = Kind{What: "cold start of", Rank: Goal, reach: 1. / 8, floor: 5}
+	deployDetection   = Kind{What: "time to detect a bad deploy of", Rank: Goal, reach: 1. / 8, floor: 30}
+	rollback          = Kind{What: "rollback time of", Rank: Goal, reach: 1. / 8, floor: 30}
+	latency           = Kind{What: "latency of", Rank: Goal, reach: 1. / 5}
+	maintenanceTime   = Kind{What: "maintenance time of", Rank: Goal, reach: 1. / 4, floor: 60}
+	maintenancePeriod = Kind{What: "time between maintenance of", Rank: Goal, reach: 3}
+	badDeploys        = Kind{What: "share of bad deploys of", Rank: Goal, reach: 1. / 10}
+	failedFailovers   = Kind{What: "share of failed failovers of", Rank: Goal, reach: 1. / 10}
+	goodFailovers     = Kind{What: "share of successful failovers of", Rank: Goal, reach: 1. / 10}
+
+	timeBetweenFailures = Kind{What: "time between failures of", Rank: FailureRate, reach: 10}
+)
+
+// addDialsOf adds the dials of one node of the statement s.
+func (f *Finder) addDialsOf(n syntax.Node, s syntax.Statement) {
+	switch n := n.(type) {
+	case *syntax.Backup:
+		f.add(backupInterval, times, n.Every)
+		f.add(restore, times, n.Restore)
+	case *syntax.HealthCheck:
+		f.add(checkInterval, times, n.Every)
+	case *syntax.Detector:
+		f.add(detectorTimeout, times, n.Timeout)
+	case *syntax.Standby:
+		f.add(detection, times, n.Detect)
+		f.add(switchTime, times, n.Switch)
+		f.add(manualFailover, times, n.Else)
+		f.add(goodFailovers, successes, n.Succeeds)
+		f.add(lag, times, n.Lag)
+	case *syntax.GroupClause:
+		f.add(failedFailovers, shares, n.Share)
+		f.add(manualFailover, times, n.Repair)
+	case *syntax.Runs:
+		f.add(detection, times, n.Detect)
+		f.add(switchTime, times, n.Switch)
+	case *syntax.Need:
+		f.add(detection, times, n.Detect)
+		f.add(switchTime, times, n.Switch)
+		f.add(recovery, times, n.Recovers)
+	case *syntax.Serves:
+		f.add(reducedService, times, n.For)
+	case *syntax.ColdStart:
+		f.add(coldStart, times, n.Takes)
+	case *syntax.Quorum:
+		f.add(election, times, n.Elect)
+	case *syntax.Deploys:
+		f.add(deployDetection, times, n.Detect)
+		f.add(rollback, times, n.Rollback)
+		f.add(badDeploys, shares, n.Bad)
+	case *syntax.Maintenance:
+		f.add(maintenancePeriod, times, n.Every)
+		f.add(maintenanceTime, times, n.For)
+	case *syntax.Calls:
+		call := timeout
+		call.What = "timeout for " + syntax.Written(n.X) + " in"
+		f.add(call, times, n.Timeout)
+	case *syntax.AnswersIn:
+		f.add(latency, times, n.Law)
+	case *syntax.Partition:
+		f.add(partitionRepair, times, n.Repair)
+	case *syntax.Fails:
+		f.add(failureDetection, times, n.Detect)
+		f.add(repair, times, n.Repair)
+		f.add(timeBetweenFailures, times, n.Every)
+	case *syntax.Members:
+		f.addReplicas(n, s)
+	}
+}
+
+// All returns the dials of the model and of the files that it uses, in the order of the source.
+func (f *Finder) All() []*Dial {
+	f.found = nil
+	for _, file := range f.trees {
+		f.addStatements(file.Statements)
+	}
+	return f.found
+}
+
+func (f *Finder) addStatements(list []syntax.Statement) {
+	for _, s := range list {
+		var inside []syntax.Statement
+		isDomain := false
+		switch d := s.(type) {
+		case *syntax.Component:
+			alone := *d
+			alone.Inside = nil
+			s, inside = &alone, d.Inside
+			isDomain = d.Kind != "component"
+		case *syntax.Service:
+			alone := *d
+			alone.Inside = nil
+			s, inside = &alone, d.Inside
+		}
+		if !isDomain {
+			f.addStatement(s)
+		}
+		f.addStatements(inside)
+	}
+}
+
+// addStatement adds the dials of s, which has no statements inside.
+func (f *Finder) addStatement(s syntax.Statement) {
+	first := len(f.found)
+	eachNode(s, func(n syntax.Node) { f.addDialsOf(n, s) })
+	owners := f.namesOf(s)
+	users, isProvider := f.usersOf(owners, syntax.Typed(s) == "external")
+	own := f.found[first:]
+	if isProvider { // Its customers choose only how often to back up.
+		own = slices.DeleteFunc(own, func(d *Dial) bool { return d.Kind != backupInterval })
+	}
+	for _, d := range own {
+		d.Owners = owners
+		d.Users = append(d.Users, users...)
+	}
+	f.found = f.found[:first+len(own)]
+}
+
+// namesOf returns the full names that s declares.
+func (f *Finder) namesOf(s syntax.Statement) (full []string) {
+	_, first := syntax.Declares(s)
+	if first == nil {
+		return nil
+	}
+	names := []*syntax.Name{first}
+	if c, ok := s.(*syntax.Component); ok {
+		names = append(names, c.More...)
+	}
+	for _, n := range names {
+		if declared := f.lookUp(n.Span); declared != nil {
+			full = append(full, declared.Full)
+		} else {
+			full = append(full, n.Text)
+		}
+	}
+	return full
+}
+
+// usersOf returns the replicas of the named declarations and the services that are like them, and reports whether any of
+// these is a provider's. A stated availability shows that only in an `external` declaration, because teams also give one
+// for what they run themselves.
+func (f *Finder) usersOf(owners []string, isExternal bool) (users []string, isProvider bool) {
+	for _, p := range f.sys.Parts {
+		p.Bought = p.Bought && isExternal
+		name := model.Unindexed(model.ParseName(p.Name).Owner())
+		if slices.Contains(owners, name) || slices.Contains(owners, model.Unindexed(p.Template)) {
+			users = append(users, p.Name)
+			isProvider = isProvider || p.IsThirdParty()
+		}
+	}
+	heirs := slices.Clone(owners)
+	for i := 0; i < len(heirs); i++ {
+		for _, name := range f.heirs[heirs[i]] {
+			if !slices.Contains(heirs, name) {
+				heirs = append(heirs, name)
+			}
+		}
+	}
+	return append(users, heirs[len(owners):]...), isProvider
+}
+
+// eachNode calls visit for n and all nodes below it.
+func eachNode(n syntax.Node, visit func(syntax.Node)) {
+	syntax.Replace(n, func(n syntax.Node) syntax.Node {
+		visit(n)
+		return n
+	})
+}

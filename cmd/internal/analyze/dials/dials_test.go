@@ -1,0 +1,117 @@
+package dials
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/dsl"
+	"nines/dsl/edit"
+)
+
+// dialsIn returns the dials of a model, which may use the file team.nines, and the text that applies their edits.
+func dialsIn(t *testing.T, source string, set map[string]string) ([]*Dial, *edit.Text) {
+	t.Helper()
+	const team = "param gap = 1d\ncomponent db { fails every 2y repair 1h loses data backup every gap restore 1h }\n"
+	open := func(_, name string) (dsl.File, error) { return dsl.File{Name: name, Text: []byte(team)}, nil }
+	opts := dsl.Options{Set: set, Open: open}
+	sys, diagnostics := dsl.Load("m.nines", []byte(source), opts)
+	if sys == nil {
+		t.Fatal(source, diagnostics)
+	}
+	text := edit.New("m.nines", []byte(source), opts)
+	text.Load(nil)
+	return NewFinder("m.nines", dsl.Parse("m.nines", []byte(source)).Index(open), text, sys, set).All(), text
+}
+
+// TestEdits turns a dial to its first rung. Every rung must give a valid model.
+func TestEdits(t *testing.T) {
+	const (
+		needsA = "\nservice top { needs a }"
+		pod    = "component pod { fails every 30d repair 5m }\n"
+	)
+	for _, c := range []struct {
+		source, what string
+		set          map[string]string
+		want         string // in the edited main file, or "" if there is no such dial
+	}{
+		{source: "component a { fails every 9d repair 1h30m }" + needsA, what: "repair", want: "repair 1h }"},
+		{source: "component a { fails every 9d repair 2 hours }" + needsA, what: "repair", want: "repair 90m }"},
+		{source: "component a { fails every 9d repair 4h / 2 }" + needsA, what: "repair", want: "repair 90m }"},
+		{
+			source: "component a { fails every 9d repair lognormal(median 2h, sigma 1) }" + needsA,
+			what:   "repair", want: "lognormal(median 90m, sigma 1)",
+		},
+		{
+			source: "component a { fails every 9d repair lognormal(median 2h, p99 8h) }" + needsA,
+			what:   "repair", want: "lognormal(median 90m, p99 6h)",
+		},
+
+		// A param changes in its declaration only if nothing else depends on it.
+		{source: "param r = 2h\ncomponent a { fails every 9d repair r }" + needsA, what: "repair", want: "param r = 90m\n"},
+		{source: "param r = 2h (1h to 8h)\ncomponent a { fails every 9d repair r }" + needsA, what: "repair", want: "90m (45m to 6h)"},
+		{source: "param r = 2h\ncomponent a { fails every 90 * r repair r }" + needsA, what: "repair", want: "repair min(r, 90m)"},
+		{
+			source: "param r = 2h\nscenario \"slow\" { r = 3h }\ncomponent a { fails every 9d repair r }" + needsA,
+			what:   "repair", want: "repair min(r, 90m)",
+		},
+		{
+			source: "param r = 2h\ncomponent a { fails every 9d repair r }" + needsA, set: map[string]string{"r": "1h"},
+			what: "repair", want: "repair min(r, 45m)",
+		},
+		{source: "use \"team.nines\" as t { gap = 12h }\nservice top { needs t.db }", what: "backup", want: "{ gap = 8h }"},
+
+		// Shares and replicas.
+		{source: pod + "standby a { pod x 2 switch 1m succeeds 90% else 1h }" + needsA, what: "share", want: "succeeds 95%"},
+		{source: pod + "store a { pod x 2 read 1 write 2 }" + needsA, what: "number", want: "pod x 3 read 2 write 2"},
+		{source: pod + "service a { runs pod x 1 }", what: "number", want: "pod x 2"},
+		{source: pod + "store a { pod x 1 read 1 write 1 }" + needsA, what: "number"},
+		{source: pod + "service a { needs all of pod x 2 }", what: "number"},
+
+		// The numbers of domains and providers stay.
+		{source: "domain a { fails every 9d repair 2h }" + needsA, what: "repair"},
+		{source: "external a { availability 99% repair 1h answers in 90ms }" + needsA, what: "latency"},
+		{source: "component cdn { fails every 9d repair 2h }\nservice top { needs cdn }", what: "repair"},
+		{source: "param r = 2h  # [provider] a guess\ncomponent a { fails every 9d repair r }" + needsA, what: "repair"},
+		{source: pod + "service a { runs pod  maintenance sun 02:00-04:00 }", what: "time between maintenance"},
+		{source: pod + "service a { runs pod  maintenance sun 02:00-04:00 }", what: "maintenance time"},
+	} {
+		all, text := dialsIn(t, c.source, c.set)
+		i := slices.IndexFunc(all, func(d *Dial) bool { return strings.HasPrefix(d.What, c.what) })
+		if i < 0 || c.want == "" {
+			if i >= 0 || c.want != "" {
+				t.Errorf("%s\nhas the dial %q: %v", c.source, c.what, i >= 0)
+			}
+			continue
+		}
+		if got := string(text.Apply(all[i].Rungs[0].Edits)["m.nines"]); !strings.Contains(got, c.want) {
+			t.Errorf("got\n%s\nwant %q", got, c.want)
+		}
+		for _, r := range all[i].Rungs {
+			if text.Load(r.Edits) == nil {
+				t.Errorf("%s\nis not valid with %s", c.source, r.To.Source)
+			}
+		}
+	}
+}
+
+// TestOneSpareStays checks the fewest replicas that each kind of group may be left with.
+func TestOneSpareStays(t *testing.T) {
+	for group, want := range map[string]string{
+		"service a { runs pod x 7 }":         "2",
+		"service a { runs 4 of pod x 7 }":    "5",
+		"quorum a { pod x 7 }":               "3",
+		"store a { pod x 7 read 4 write 4 }": "",
+	} {
+		all, _ := dialsIn(t, "component pod { fails every 30d repair 5m }\n"+group, nil)
+		got := ""
+		for _, d := range all {
+			if d.Removes {
+				got = d.Rungs[len(d.Rungs)-1].To.Source
+			}
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", group, got, want)
+		}
+	}
+}

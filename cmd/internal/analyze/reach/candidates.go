@@ -1,0 +1,218 @@
+package reach
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/dials"
+	"nines/cmd/internal/analyze/improve"
+	"nines/cmd/internal/judge"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
+	"nines/dsl/edit"
+	"nines/model"
+)
+
+// This file lists the steps that a plan may have.
+
+// A tier is a kind of step that the search turns to only if the earlier kinds fall short.
+type tier int
+
+const (
+	ownChange      tier = iota
+	awkwardChange       // it edits a used file, or brings a warning
+	secondProvider      // the last that a plan may have
+	failureRate
+)
+
+func (s *search) tierOf(c step) tier {
+	isElsewhere := func(e model.Edit) bool { return e.At.File != s.File }
+	switch {
+	case c.rank() == dials.FailureRate:
+		return failureRate
+	case c.fix != nil && summary.NeedsProvider(*c.fix) && !s.Fewest:
+		return secondProvider
+	case slices.ContainsFunc(c.edits(), isElsewhere) || s.addedWarnings(c.edits()) > 0:
+		return awkwardChange
+	}
+	return ownChange
+}
+
+// allowed returns the candidates for q that change nothing that is to be kept.
+func (s *search) allowed(q *model.Requirement) []step {
+	return slices.DeleteFunc(slices.Clone(s.candidates(q)), s.isKept)
+}
+
+// candidates returns the steps that may help to meet q, the least effort first.
+func (s *search) candidates(q *model.Requirement) []step {
+	if s.listed[q] == nil {
+		steps := slices.Concat(s.stepsOfFixes(slices.Concat(s.Offered, s.fixesFor(q), s.Start)), s.stepsOfDials(q))
+		steps = lists.UniqueBy(steps, func(c step) string { return answer.EditsKey(c.edits()) })
+		slices.SortStableFunc(steps, s.compareEffort)
+		s.listed[q] = steps
+	}
+	return s.listed[q]
+}
+
+// fixesFor returns the fixes that the other commands know for the target of q.
+func (s *search) fixesFor(q *model.Requirement) (fixes []model.Improvement) {
+	sys := s.Rater.System
+	s.Text.Takeover = cmp.Or(s.Failover, edit.Takeover)
+	if model.CountsOutages(q.Measure) { // Each failover would be an outage.
+		s.Text.Takeover = s.Failover
+	}
+	question := answer.FixQuestion{Target: sys.Targets[q.Target].Name, Unrated: true}
+	if outline, err := s.Rater.Fixes(s.unmetered, question); err == nil {
+		fixes = outline.Open
+	}
+	// The outline lacks retries, and the fixes that depend on which failures are to be survived or are announced.
+	if slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Kind == model.Called }) {
+		question.Unrated = false
+		question.Task = answer.QuickAdvice
+		question.Only = func(fix model.Improvement) bool { return fix.Change == model.Retry }
+		if solved, err := s.Rater.Fixes(s.unmetered, question); err == nil {
+			fixes = append(fixes, lists.Filter(slices.Concat(solved.Improvements, solved.Open), question.Only)...)
+		}
+	}
+	if v := s.verdict(nil, q); v.Status == model.Fail && (q.Survives != nil && !q.IsObjective() || q.Measure == model.Planned) {
+		s.Rater.Engines.Advise(s.unmetered, sys, []*model.Verdict{&v}, answer.ExplainQuestion{Rater: s.Rater})
+		fixes = append(fixes, v.OpenFixes...)
+		if v.Remedy != nil {
+			fixes = append(fixes, *v.Remedy)
+		}
+	}
+	return fixes
+}
+
+// stepsOfFixes returns a step for each valid fix. It leaves out those that halve a number, which a dial moves instead.
+func (s *search) stepsOfFixes(fixes []model.Improvement) (steps []step) {
+	for _, fix := range fixes {
+		fix = s.Dials.KeepParams(fix)
+		if fix.Edits != nil && !fix.Change.IsWish() && s.isSafe(plan{{fix: &fix}}) {
+			steps = append(steps, step{fix: &fix})
+		}
+	}
+	return steps
+}
+
+// stepsOfDials returns each dial at its last safe rung. One that may do harm is also tried at nearer rungs. Only a limit
+// on money can justify fewer replicas.
+func (s *search) stepsOfDials(q *model.Requirement) []step {
+	if s.dialSteps == nil {
+		for _, d := range s.Dials.All() {
+			s.dialSteps = append(s.dialSteps, s.stepsOfDial(d)...)
+		}
+	}
+	return lists.Filter(s.dialSteps, func(c step) bool { return !c.dial.Removes || judge.IsMoney(q.Measure) })
+}
+
+func (s *search) stepsOfDial(d *dials.Dial) (steps []step) {
+	const maxTries = 4 // to find a safe rung
+	last := len(d.Rungs) - 1
+	for rung := last; rung >= max(0, last-maxTries+1) && steps == nil; rung-- {
+		if c := (step{dial: d, rung: rung}); s.isSafe(plan{c}) {
+			steps = append(steps, c)
+		}
+	}
+	if !d.MayHarm && steps != nil {
+		return steps
+	}
+	for _, rung := range lists.Unique([]int{last / 2, 1, 0}) {
+		if c := (step{dial: d, rung: rung}); rung < last && !slices.Contains(steps, c) && s.isSafe(plan{c}) {
+			steps = append(steps, c)
+		}
+	}
+	slices.SortFunc(steps, func(a, b step) int { return a.rung - b.rung })
+	return steps
+}
+
+// compareEffort orders steps by their rank, and then by the number of components that they add or remove.
+func (s *search) compareEffort(a, b step) int {
+	size := func(c step) int {
+		added := len(s.Rater.Load(c.edits()).Parts) - len(s.Rater.System.Parts)
+		return max(added, -added)
+	}
+	if a.rank() != b.rank() {
+		return a.rank() - b.rank()
+	}
+	return size(a) - size(b)
+}
+
+// isSafe reports whether a plan gives a valid model that has no warnings beyond those that its fixes bring by themselves.
+// Fewer replicas must also leave no new single point of failure.
+func (s *search) isSafe(p plan) bool {
+	edited := s.Rater.Load(p.edits())
+	if edited == nil {
+		return false
+	}
+	known := 0
+	removes := false
+	for _, c := range p {
+		if c.fix != nil {
+			known += s.addedWarnings(c.edits())
+		}
+		removes = removes || c.dial != nil && c.dial.Removes
+	}
+	return s.addedWarnings(p.edits()) <= known && !(removes && s.addsSinglePoint(edited))
+}
+
+// addedWarnings returns the number of warnings that some edits add. That includes the error of a requirement.
+func (s *search) addedWarnings(edits []model.Edit) (added int) {
+	counts := map[string]int{}
+	for _, d := range s.Rater.Diagnostics(nil) {
+		counts[d.Code]--
+	}
+	for _, d := range s.Rater.Diagnostics(edits) {
+		counts[d.Code]++
+		if d.Severity != model.Note && counts[d.Code] > 0 {
+			added++
+		}
+	}
+	return added
+}
+
+// addsSinglePoint reports whether a failure stops requests by itself only in the edited model, or whether that is unknown.
+func (s *search) addsSinglePoint(edited *model.System) bool {
+	singles := func(sys *model.System) (names map[[2]string]bool) {
+		outlines, err := s.Rater.Engines.For(answer.Trial).Outline(s.ctx, sys, answer.ExplainQuestion{Order: 1})
+		if err != nil {
+			return nil
+		}
+		names = map[[2]string]bool{}
+		for _, x := range outlines {
+			for _, single := range x.Singles {
+				names[[2]string{model.Unindexed(x.Target.Name), model.Unindexed(single.String())}] = true
+			}
+		}
+		return names
+	}
+	before, after := singles(s.Rater.System), singles(edited)
+	for name := range after {
+		if !before[name] {
+			return true
+		}
+	}
+	return after == nil
+}
+
+func (s *search) isKept(c step) bool { return s.keptBy(c) != nil }
+
+// keptBy returns the names in Options.Keep that rule out a step. Softening a dependency does not change the dependency.
+func (s *search) keptBy(c step) []string {
+	if s.Keep == nil || c.fix != nil && c.fix.Change.Softens() {
+		return nil
+	}
+	var names []string
+	if c.dial != nil {
+		names = slices.Concat(c.dial.Owners, c.dial.Users)
+	} else {
+		names = append(names, c.fix.Subject.Name)
+	}
+	for _, setting := range slices.Concat(judge.ChangedSettings(s.Rater.System, s.Rater.Load(c.edits()))) {
+		names = append(names, setting.Name, setting.Template)
+	}
+	return lists.Filter(s.Keep, func(keep string) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return improve.Keeps(keep, name) })
+	})
+}

@@ -1,0 +1,274 @@
+// Package reach finds changes with which a model passes `nines check`.
+//
+// The search edits the source, asks for the verdicts, and compares their distances from the limits. So a new kind of
+// requirement needs no planner of its own. It has these stages:
+//
+//  1. For each missed requirement in turn, add steps until it is met (grow.go).
+//  2. Drop the steps that are not needed, and turn the dials back as far as they can go (trim.go).
+//  3. Confirm the plan with the verdicts of `nines check`.
+//
+// The work is limited by the solver's steps and the simulator's events, so the plan is the same on every machine.
+package reach
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/dials"
+	"nines/cmd/internal/analyze/improve"
+	"nines/cmd/internal/judge"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
+	"nines/dsl/edit"
+	"nines/model"
+)
+
+// Options describe a search.
+type Options struct {
+	Rater *answer.Rater
+	Text  *edit.Text // the source of the rater's model
+	File  string     // the name of its main file
+	Dials *dials.Finder
+
+	Wanted   []*model.Requirement // those to meet; the others must only stay met
+	Failover string               // the failover time of an added spare, or "" for the default
+	Keep     []string             // see improve.Options
+	Fewest   bool                 // a second provider is as good as any other change
+	Offered  []model.Improvement  // the scenarios and the allowed softenings
+	Start    []model.Improvement  // the steps of other plans
+
+	Quick   bool // do about a second of work
+	Closest bool // if there is no plan, find the closest result and what blocks it
+
+	// Check returns the model with some edits, and the verdicts of `nines check` on all its requirements.
+	Check func(context.Context, []model.Edit) (*model.System, []model.Verdict, error)
+
+	// IsSame reports whether some edits leave the answer to a requirement as it is.
+	IsSame func(q *model.Requirement, sys *model.System, restated *model.Requirement, edited *model.System) bool
+
+	Tried func(combinations int, used float64) // receives the progress
+}
+
+// Find returns a plan that meets the wanted requirements, and breaks no other. Without Options.Closest, it is nil if
+// there is none. The error is that of ctx or of Options.Check.
+func Find(ctx context.Context, opts Options) (*summary.WholePlan, error) {
+	_, before, err := opts.Check(ctx, nil)
+	if err != nil {
+		return nil, err
+	}
+	s := newSearch(ctx, opts)
+	s.before = before
+	for _, v := range before {
+		if v.Status == model.Pass {
+			s.met = append(s.met, v.Requirement)
+		}
+	}
+	steps, unmet := s.meetAll(s.startingSteps(), s.unmetInOrder())
+	if unmet != nil && len(s.goals) > 0 { // The steps for the others may have stood in the way.
+		goals := s.goals
+		s.allowMoreWork()
+		if other, left := s.meetAll(nil, slices.Concat(unmet, goals)); len(left) < len(unmet) {
+			steps, unmet = other, left
+		} else {
+			s.goals = goals
+		}
+	}
+	if unmet != nil && !opts.Closest {
+		return nil, ctx.Err()
+	}
+	s.allowMoreWork()
+	steps = s.prune(steps)
+	if unmet != nil {
+		return s.closest(s.loosen(steps), unmet)
+	}
+	return s.confirm(steps)
+}
+
+// unmetInOrder returns the wanted requirements that are not met. Those on the structure come first, because their steps
+// also move the numbers. What a limit on the cost can spare is known last.
+func (s *search) unmetInOrder() []*model.Requirement {
+	turn := func(q *model.Requirement) int {
+		switch {
+		case q.Survives != nil:
+			return 0
+		case judge.IsMoney(q.Measure):
+			return 2
+		}
+		return 1
+	}
+	unmet := lists.Filter(s.Wanted, func(q *model.Requirement) bool { return !slices.Contains(s.met, q) })
+	slices.SortStableFunc(unmet, func(a, b *model.Requirement) int { return turn(a) - turn(b) })
+	return unmet
+}
+
+// startingSteps returns the steps of Options.Start that a plan may have.
+func (s *search) startingSteps() (steps plan) {
+	for _, c := range s.stepsOfFixes(s.Start) {
+		if next := steps.with(c); s.tierOf(c) == ownChange && !s.isKept(c) && s.keeps(next, s.met) {
+			steps = next
+		}
+	}
+	return steps
+}
+
+// meetAll adds the steps for each requirement in turn. It sets s.goals to those that it has met, and returns those that
+// stay missed. A requirement that is only undecided today may stay so.
+func (s *search) meetAll(steps plan, requirements []*model.Requirement) (_ plan, unmet []*model.Requirement) {
+	s.goals = nil
+	for _, q := range requirements {
+		s.allowMoreWork()
+		if grown, found := s.grow(steps, q, s.allowed(q), s.guarded(), secondProvider); found {
+			steps = grown
+			s.goals = append(s.goals, q)
+		} else if s.statusBefore(q) == model.Fail {
+			unmet = append(unmet, q)
+		}
+	}
+	return steps, unmet
+}
+
+// guarded returns the requirements that a further step must not break.
+func (s *search) guarded() []*model.Requirement { return slices.Concat(s.met, s.goals) }
+
+func (s *search) statusBefore(q *model.Requirement) model.Status {
+	return s.before[slices.IndexFunc(s.before, func(v model.Verdict) bool { return v.Requirement == q })].Status
+}
+
+// confirm returns the most modest version of some steps that `nines check` accepts. The search has decided with less
+// effort, so a number that only just passes may have to go further.
+func (s *search) confirm(steps plan) (best *summary.WholePlan, _ error) {
+	loose := s.shareEffort(s.loosen(steps))
+	versions := lists.UniqueBy([]plan{loose, loose.further(), steps}, func(p plan) string { return answer.EditsKey(p.edits()) })
+	for _, version := range versions {
+		found, err := s.check(version)
+		if err != nil {
+			return nil, err
+		}
+		if best == nil || found.Status == model.Pass || found.Status == model.Undecided && best.Status == model.Fail {
+			best = found
+		}
+		isClose := func(v model.Verdict) bool {
+			return v.Status == model.Fail || v.Status == model.Undecided && v.Withheld == nil
+		}
+		if found.IsFound() && !slices.ContainsFunc(found.After, isClose) {
+			break
+		}
+	}
+	if !best.IsFound() && !s.Closest {
+		return nil, nil
+	}
+	return best, nil
+}
+
+// closest returns the result of a search that has left some requirements unmet. steps meet the others.
+func (s *search) closest(steps plan, unmet []*model.Requirement) (*summary.WholePlan, error) {
+	var breaks, kept []string
+	for _, q := range unmet {
+		s.allowMoreWork()
+		broken, changed := s.obstacles(steps, q)
+		breaks = append(breaks, broken...)
+		kept = append(kept, changed...)
+
+		s.allowMoreWork()
+		closer, found := s.grow(steps, q, s.allowed(q), s.guarded(), failureRate)
+		if found {
+			s.goals = append(s.goals, q)
+			closer = s.loosenFrom(s.pruneFrom(closer, steps), steps)
+		} else { // Lower failure rates are worth knowing only if they are enough.
+			closer, _ = s.grow(steps, q, s.allowed(q), s.guarded(), secondProvider)
+		}
+		steps = closer
+	}
+	found, err := s.check(steps)
+	if err == nil && !found.IsFound() {
+		found.Breaks = lists.Unique(breaks)
+		found.Kept = lists.Unique(kept)
+	}
+	return found, err
+}
+
+// obstacles looks for a plan for q that ignores Options.Keep, or else one that also ignores the other requirements. It
+// returns the requirements that this plan breaks, and the kept names that it changes.
+func (s *search) obstacles(steps plan, q *model.Requirement) (broken, kept []string) {
+	for _, guarded := range [][]*model.Requirement{s.guarded(), nil} {
+		free, found := s.grow(steps, q, s.candidates(q), guarded, secondProvider)
+		if !found {
+			continue
+		}
+		goals, met := s.goals, s.met
+		s.goals, s.met = []*model.Requirement{q}, guarded
+		free = s.loosenFrom(s.pruneFrom(free, steps), steps)
+		s.goals, s.met = goals, met
+		for _, other := range s.guarded() {
+			if s.verdict(free, other).Status == model.Fail {
+				broken = append(broken, improve.TextOf(other))
+			}
+		}
+		for _, c := range free {
+			kept = append(kept, s.keptBy(c)...)
+		}
+		break
+	}
+	return broken, kept
+}
+
+// check returns some steps with the verdicts of `nines check`.
+func (s *search) check(steps plan) (*summary.WholePlan, error) {
+	sys, after := s.Rater.System, s.before
+	var err error
+	if len(steps) > 0 {
+		sys, after, err = s.Check(s.unmetered, steps.edits())
+	}
+	if err = cmp.Or(err, s.ctx.Err()); err != nil {
+		return nil, err
+	}
+	found := &summary.WholePlan{System: sys, Status: model.Pass}
+	for _, v := range after {
+		// If an array has grown, several requirements have the same origin.
+		origin := s.Rater.System.Restated(v.Requirement, sys)
+		switch {
+		case v.Status == model.Pass:
+		case slices.Contains(s.met, origin) && (v.Status == model.Fail || !slices.Contains(s.Wanted, origin)):
+			found.Status = model.Fail
+		case slices.Contains(s.Wanted, origin) && found.Status != model.Fail:
+			found.Status = v.Status
+		}
+	}
+	for _, v := range s.before {
+		restated := sys.Restated(v.Requirement, s.Rater.System)
+		i := slices.IndexFunc(after, func(v model.Verdict) bool { return v.Requirement == restated })
+		if i >= 0 && (slices.Contains(s.Wanted, v.Requirement) || v.Status == model.Pass && after[i].Status != model.Pass) {
+			found.Before = append(found.Before, v)
+			found.After = append(found.After, after[i])
+		}
+	}
+	for _, c := range slices.SortedStableFunc(slices.Values(steps), func(a, b step) int { return a.rank() - b.rank() }) {
+		found.Changes = append(found.Changes, c.change())
+	}
+	if found.LowersRates() {
+		found.Status = model.Fail
+	}
+	return found, nil
+}
+
+// Levers returns the numbers that bring a missed requirement closest to its limit, each alone, with the strongest first.
+// It returns nil if that takes more than about a second.
+func Levers(ctx context.Context, opts Options, q *model.Requirement) (moves []*summary.Move) {
+	const most = 3
+	opts.Quick = true
+	s := newSearch(ctx, opts)
+	s.allowMoreWork()
+	gain := func(c step) float64 { return s.gain(nil, c, q) }
+	steps := lists.Filter(s.stepsOfDials(q), func(c step) bool { return gain(c) >= leastGain })
+	if s.isSpent() {
+		return nil
+	}
+	distance := func(c step) float64 { return judge.Distance(s.verdict(plan{c}, q)) }
+	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(float32(distance(a)), float32(distance(b))) })
+	for _, c := range lists.UniqueBy(steps, func(c step) *dials.Dial { return c.dial }) {
+		moves = append(moves, c.change().Move)
+	}
+	return moves[:min(len(moves), most)]
+}

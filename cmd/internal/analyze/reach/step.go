@@ -1,0 +1,111 @@
+package reach
+
+import (
+	"slices"
+
+	"nines/cmd/internal/analyze/dials"
+	"nines/cmd/internal/analyze/improve"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A step is a fix, or a dial at one of its rungs.
+type step struct {
+	fix  *model.Improvement
+	dial *dials.Dial
+	rung int
+}
+
+func (c step) rank() int {
+	if c.dial != nil {
+		return c.dial.Rank
+	}
+	return c.fix.Rank()
+}
+
+func (c step) edits() []model.Edit {
+	if c.dial != nil {
+		return c.dial.Rungs[c.rung].Edits
+	}
+	return c.fix.Edits
+}
+
+// isSteady reports whether c is a dial that only helps more the further it goes.
+func (c step) isSteady() bool { return c.dial != nil && !c.dial.MayHarm }
+
+// clashesWith reports whether two steps change the same text or the same number.
+func (c step) clashesWith(other step) bool {
+	touched := func(c step) []model.Edit {
+		if c.dial == nil {
+			return c.edits()
+		}
+		return append(slices.Clip(c.edits()), model.Edit{At: c.dial.Use})
+	}
+	isSameNumber := c.dial != nil && other.dial != nil && c.dial.Use == other.dial.Use
+	return isSameNumber || slices.Equal(c.edits(), other.edits()) || improve.Overlap(touched(c), touched(other))
+}
+
+// change describes c for the outputs.
+func (c step) change() summary.PlannedChange {
+	d := c.dial
+	if d == nil {
+		return summary.PlannedChange{Improvement: *c.fix}
+	}
+	r := d.Rungs[c.rung]
+	subject := model.Event{Pos: r.Edits[0].At}
+	if d.Owners != nil {
+		subject.Name = d.Owners[0]
+	}
+	return summary.PlannedChange{
+		Improvement: model.Improvement{Subject: subject, Edits: r.Edits},
+		Move: &summary.Move{
+			What:        d.What,
+			Owners:      d.Owners,
+			From:        d.From.Source,
+			To:          r.To.Source,
+			FromWords:   d.From.Words,
+			ToWords:     r.To.Words,
+			Raises:      r.Raises,
+			IsGoal:      d.Rank >= dials.Goal,
+			LowersRate:  d.Rank == dials.FailureRate,
+			IsOnlySpare: d.FirstSpare,
+		},
+	}
+}
+
+// A plan is a list of steps that can be made together.
+type plan []step
+
+func (p plan) edits() (edits []model.Edit) {
+	for _, c := range p {
+		edits = append(edits, c.edits()...)
+	}
+	return lists.Unique(edits)
+}
+
+// with returns a copy of p with more steps. Each replaces the steps that clash with it.
+func (p plan) with(steps ...step) plan {
+	p = slices.Clone(p)
+	for _, c := range steps {
+		p = append(slices.DeleteFunc(p, c.clashesWith), c)
+	}
+	return p
+}
+
+// turned returns a copy of p in which the step with index i has another rung.
+func (p plan) turned(i, rung int) plan {
+	p = slices.Clone(p)
+	p[i].rung = rung
+	return p
+}
+
+// further returns a copy of p in which each steady dial has gone one rung further.
+func (p plan) further() plan {
+	for i, c := range p {
+		if c.isSteady() && c.rung+1 < len(c.dial.Rungs) {
+			p = p.turned(i, c.rung+1)
+		}
+	}
+	return p
+}

@@ -1,0 +1,113 @@
+package reach
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/cmd/internal/analyze/dials"
+	"nines/cmd/internal/words/lists"
+)
+
+// This file makes a plan that passes as modest as it can be.
+
+// prune drops the steps that a plan can do without, the greatest effort first.
+func (s *search) prune(p plan) plan { return s.pruneFrom(p, nil) }
+
+// pruneFrom is like prune, but keeps the steps of base.
+func (s *search) pruneFrom(p, base plan) plan {
+	p = slices.Clone(p)
+	slices.SortStableFunc(p, func(a, b step) int {
+		return cmp.Or(cmp.Compare(s.tierOf(a), s.tierOf(b)), s.compareEffort(a, b))
+	})
+	for i := len(p) - 1; i >= 0; i-- {
+		if rest := slices.Delete(slices.Clone(p), i, i+1); !slices.Contains(base, p[i]) && s.passes(rest) {
+			p = rest
+		}
+	}
+	return p
+}
+
+// loosen turns the dials back as far as the plan still passes: first together, so that they share the work, and then each
+// alone. Each then shows how good its number must be.
+func (s *search) loosen(p plan) plan { return s.loosenFrom(p, nil) }
+
+// loosenFrom is like loosen, but leaves the steps of base as they are.
+func (s *search) loosenFrom(p, base plan) plan {
+	const parts = 8
+	p = s.firstPassing(parts, func(part int) plan {
+		turned := p
+		for i, c := range p {
+			if !slices.Contains(base, c) {
+				turned = turned.turned(i, (c.rung*part+parts/2)/parts)
+			}
+		}
+		return turned
+	})
+	for i, c := range slices.Backward(p) {
+		if !slices.Contains(base, c) {
+			p = s.firstPassing(c.rung, func(rung int) plan { return p.turned(i, rung) })
+		}
+	}
+	return p
+}
+
+// firstPassing finds by bisection the first of the versions 0 to last of a plan that passes. The last is known to pass.
+func (s *search) firstPassing(last int, version func(int) plan) plan {
+	for first := 0; first < last; {
+		if middle := (first + last) / 2; s.passes(version(middle)) {
+			last = middle
+		} else {
+			first = middle + 1
+		}
+	}
+	return version(last)
+}
+
+// modestFactor is the most that a plan asks of one goal, if a second can share the work.
+const modestFactor = 3
+
+// shareEffort adds a second dial beside each goal that goes beyond modestFactor, if neither then has to.
+func (s *search) shareEffort(p plan) plan {
+	for _, c := range p {
+		if c.rank() != dials.Goal || c.dial == nil || float32(c.dial.Rungs[c.rung].Factor) <= modestFactor || !slices.Contains(p, c) {
+			continue
+		}
+		own, ok := modest(c)
+		if !ok {
+			continue
+		}
+		less := p.with(own)
+		for _, partner := range s.partners(less) {
+			if shared := less.with(partner); s.passes(shared) {
+				p = s.loosen(shared)
+				break
+			}
+		}
+	}
+	return p
+}
+
+// partners returns the modest dials that p lacks, and that help with the first goal that it misses.
+func (s *search) partners(p plan) []step {
+	for _, q := range s.goals {
+		if s.meets(p, q) {
+			continue
+		}
+		var steps []step
+		for _, c := range lists.Filter(s.allowed(q), step.isSteady) {
+			if c, ok := modest(c); ok && s.tierOf(c) == ownChange && !slices.ContainsFunc(p, c.clashesWith) {
+				steps = append(steps, c)
+			}
+		}
+		return s.helpful(p, steps, q)
+	}
+	return nil
+}
+
+// modest returns the dial of c at its last rung within modestFactor, if it has one.
+func modest(c step) (_ step, ok bool) {
+	for c.rung >= 0 && float32(c.dial.Rungs[c.rung].Factor) > modestFactor {
+		c.rung--
+	}
+	return c, c.rung >= 0
+}
