@@ -178,7 +178,8 @@ var mayImport = map[string][]string{
 	},
 	"cmd/internal/output/report/plans": {
 		"model", "cmd/internal/output/layout", "cmd/internal/output/report", "cmd/internal/output/report/explained",
-		"cmd/internal/output/chart", "cmd/internal/output/plots", "cmd/internal/judge", "cmd/internal/words/...",
+		"cmd/internal/output/chart", "cmd/internal/output/plots", "cmd/internal/output/verdict", "cmd/internal/judge",
+		"cmd/internal/words/...",
 	},
 	"cmd/internal/output/report/checks": {
 		"model", "cmd/internal/output/layout", "cmd/internal/output/report", "cmd/internal/output/verdict",
