@@ -237,6 +237,20 @@ func (f *useFinder) visitStatements(list []syntax.Statement) {
 	}
 }
 
+// isOne reports whether a count is 1, or a param with that value.
+func (t *Text) isOne(count syntax.Count) bool {
+	ref, isName := count.(*syntax.Name)
+	if !isName {
+		return t.sourceOf(count) == "1"
+	}
+	name, _ := t.index().At(ref.Pos.Filename, ref.Pos.Line, ref.Pos.Column)
+	sys := t.original()
+	if name == nil || sys == nil {
+		return false
+	}
+	return !slices.ContainsFunc(sys.Params, func(p model.Param) bool { return model.Unindexed(p.Name) == name.Full && p.Value != 1 })
+}
+
 // markDependencies records the context of the references that directly follow `needs` or `calls` in a service.
 func (f *useFinder) markDependencies(service *syntax.Service) {
 	for _, c := range service.Clauses {
@@ -259,7 +273,7 @@ func (f *useFinder) visitExpr(x syntax.Expr) {
 		// `all of` is a series, so its items are plain uses and not members of a redundant list.
 		isSeries := x.Word == "all"
 		// In `2 of (a, b, c)`, an array c[2] would have two votes, so c must stay one member.
-		countsMembers := x == f.voters || x.K != nil && f.text.sourceOf(x.K) != "1"
+		countsMembers := x == f.voters || x.K != nil && !f.text.isOne(x.K)
 		f.mark(use{inRedundantList: !isSeries && !countsMembers, replaceable: isSeries}, x.List...)
 	case *syntax.Series:
 		f.mark(use{replaceable: true}, x.Items...)

@@ -25,12 +25,11 @@ func canaryEdits(n *syntax.Deploys) []model.Edit {
 
 // automateEdits returns the edits that automate the manual steps of a standby's failover, or nil if it has none.
 func (t *Text) automateEdits(n *syntax.Standby) []model.Edit {
-	if t.unchanged == nil { // The times may be params or distributions, so only the loaded model has their values.
-		if t.unchanged = t.Load(nil); t.unchanged == nil {
-			return nil
-		}
+	sys := t.original() // The times may be params or distributions, so only the loaded model has their values.
+	if sys == nil {
+		return nil
 	}
-	for _, node := range t.unchanged.Nodes {
+	for _, node := range sys.Nodes {
 		if node.Waiting == nil || startOf(node.Pos) != startOf(n.Name.Span.ModelPos()) {
 			continue
 		}

@@ -109,6 +109,16 @@ var missedDesigns = []missedDesign{
 		text: "component a { fails every {60-200}d repair 1h }\n" + backedUp + "service top { needs a, b }\nslo top 99.995%\nrequire b.rpo <= 1h",
 	},
 	{
+		name: "a new standby takes over the backup", keyword: "backup every", longest: 3600,
+		text: "component b { fails every {60-90}d repair 2h  fails every 50y repair 1h loses data  backup every 1d restore 3h }\n" +
+			"service top { needs b }\nrequire top survives any component\nrequire b.rpo <= 1h",
+	},
+	{
+		name: "fewer replicas pay for a spare",
+		text: "component a { fails every 90d repair 1h costs 100/mo }\ncomponent b { fails every 1y repair 1h costs 300/mo }\n" +
+			"service top { runs a x {8-10}  needs b }\nrequire top survives any component\nrequire top.cost <= 1000/mo",
+	},
+	{
 		name: "the cheap way to one blocks the other",
 		text: "component a { fails every {90-120}d repair 1h costs 500/mo }\ncomponent b { fails every 9y repair 1m costs 100/mo }\n" +
 			"service top { runs b x 4  needs a }\nslo top 99.98%\nrequire top.cost <= 800/mo",
@@ -189,7 +199,7 @@ func TestNoWholePlan(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 15))
 	for _, c := range []struct{ text, flags, want string }{
 		{text: backedUp + "service top { needs b }\nrequire b.rpo <= 1h", flags: "--keep b", want: "would change b, which --keep"},
-		{text: pricedPart + "require top survives any component", want: "would break `top.cost <= 800/mo`"},
+		{text: pricedPart + "require top survives any component", want: "would miss `top.cost <= 800/mo`"},
 		{text: pricedPart + "require top.outages <= 1/y", want: "raise the time between failures of a"},
 		{text: pricedPart + "slo top 99.9999%", want: "comes closest"},
 		{

@@ -6,6 +6,7 @@ package dials
 
 import (
 	"slices"
+	"strings"
 
 	"nines/dsl/syntax"
 	"nines/model"
@@ -19,6 +20,17 @@ type Dial struct {
 	Use    model.Pos // of the value in its clause; the edits are elsewhere if that names a param
 	From   Value
 	Rungs  []Rung // the nearest first
+
+	// Counts has, for a dial that adds replicas, the places of their number and of the quorums that follow it.
+	Counts []model.Pos
+
+	site   site // the first that it edits
+	clause *clause
+}
+
+// IsSameNumber reports whether two dials change the same text.
+func (d *Dial) IsSameNumber(other *Dial) bool {
+	return d.site.at == other.site.at && d.site.param == other.site.param
 }
 
 // A Kind says what a dial means, and how far it moves.
@@ -92,8 +104,12 @@ var (
 func (f *Finder) addDialsOf(n syntax.Node, s syntax.Statement) {
 	switch n := n.(type) {
 	case *syntax.Backup:
+		first := len(f.found)
 		f.add(backupInterval, times, n.Every)
 		f.add(restore, times, n.Restore)
+		for _, d := range f.found[first:] {
+			d.clause = &clause{at: n.Span, source: f.sourceOf(n), file: f.index.Text(n.Pos.Filename)}
+		}
 	case *syntax.HealthCheck:
 		f.add(checkInterval, times, n.Every)
 	case *syntax.Detector:
@@ -125,8 +141,14 @@ func (f *Finder) addDialsOf(n syntax.Node, s syntax.Statement) {
 		f.add(rollback, times, n.Rollback)
 		f.add(badDeploys, shares, n.Bad)
 	case *syntax.Maintenance:
+		first := len(f.found)
 		f.add(maintenancePeriod, times, n.Every)
 		f.add(maintenanceTime, times, n.For)
+		for _, d := range f.found[first:] {
+			for _, taken := range n.Takes {
+				d.Users = append(d.Users, f.instance.prefix+syntax.Written(taken))
+			}
+		}
 	case *syntax.Calls:
 		call := timeout
 		call.What = "timeout for " + syntax.Written(n.X) + " in"
@@ -141,16 +163,44 @@ func (f *Finder) addDialsOf(n syntax.Node, s syntax.Statement) {
 		f.add(timeBetweenFailures, times, n.Every)
 	case *syntax.Members:
 		f.addReplicas(n, s)
+	case *syntax.Service:
+		f.addCountedRuns(n)
+	case *syntax.Component:
+		f.addArray(n)
 	}
 }
 
 // All returns the dials of the model and of the files that it uses, in the order of the source.
-func (f *Finder) All() []*Dial {
+func (f *Finder) All() (all []*Dial) {
 	f.found = nil
-	for _, file := range f.trees {
-		f.addStatements(file.Statements)
+	f.addStatements(f.main.Statements)
+	for _, d := range f.found {
+		// A number in a file that is used twice belongs to both instances.
+		i := slices.IndexFunc(all, func(other *Dial) bool { return other.IsSameNumber(d) && other.Kind == d.Kind })
+		if i < 0 {
+			all = append(all, d)
+			continue
+		}
+		all[i].Owners = slices.Concat(all[i].Owners, d.Owners)
+		all[i].Users = slices.Concat(all[i].Users, d.Users)
 	}
-	return f.found
+	return all
+}
+
+// addInstance adds the dials of the file that a `use` statement reads.
+func (f *Finder) addInstance(use *syntax.Use) {
+	inner := f.firstNameIn(use)
+	if inner == nil {
+		return
+	}
+	outer := f.instance
+	f.instance = instance{
+		use:      use,
+		prefix:   f.fullName(f.lookUp(use.Name.Span)) + ".",
+		declared: strings.TrimSuffix(inner.Full, inner.Text),
+	}
+	f.addStatements(f.trees[inner.Places[0].File].Statements)
+	f.instance = outer
 }
 
 func (f *Finder) addStatements(list []syntax.Statement) {
@@ -161,12 +211,16 @@ func (f *Finder) addStatements(list []syntax.Statement) {
 		case *syntax.Component:
 			alone := *d
 			alone.Inside = nil
-			s, inside = &alone, d.Inside
+			s = &alone
+			inside = d.Inside
 			isDomain = d.Kind != "component"
 		case *syntax.Service:
 			alone := *d
 			alone.Inside = nil
-			s, inside = &alone, d.Inside
+			s = &alone
+			inside = d.Inside
+		case *syntax.Use:
+			f.addInstance(d)
 		}
 		if !isDomain {
 			f.addStatement(s)
@@ -180,9 +234,9 @@ func (f *Finder) addStatement(s syntax.Statement) {
 	first := len(f.found)
 	eachNode(s, func(n syntax.Node) { f.addDialsOf(n, s) })
 	owners := f.namesOf(s)
-	users, isProvider := f.usersOf(owners, syntax.Typed(s) == "external")
+	users, isProvider := f.usersOf(owners)
 	own := f.found[first:]
-	if isProvider { // Its customers choose only how often to back up.
+	if isProvider || syntax.Typed(s) == "external" { // Its customers choose only how often to back up.
 		own = slices.DeleteFunc(own, func(d *Dial) bool { return d.Kind != backupInterval })
 	}
 	for _, d := range own {
@@ -204,7 +258,7 @@ func (f *Finder) namesOf(s syntax.Statement) (full []string) {
 	}
 	for _, n := range names {
 		if declared := f.lookUp(n.Span); declared != nil {
-			full = append(full, declared.Full)
+			full = append(full, f.fullName(declared))
 		} else {
 			full = append(full, n.Text)
 		}
@@ -213,11 +267,10 @@ func (f *Finder) namesOf(s syntax.Statement) (full []string) {
 }
 
 // usersOf returns the replicas of the named declarations and the services that are like them, and reports whether any of
-// these is a provider's. A stated availability shows that only in an `external` declaration, because teams also give one
-// for what they run themselves.
-func (f *Finder) usersOf(owners []string, isExternal bool) (users []string, isProvider bool) {
+// these is named like a provider.
+func (f *Finder) usersOf(owners []string) (users []string, isProvider bool) {
 	for _, p := range f.sys.Parts {
-		p.Bought = p.Bought && isExternal
+		p.Bought = false // Teams also state the availability of what they run themselves.
 		name := model.Unindexed(model.ParseName(p.Name).Owner())
 		if slices.Contains(owners, name) || slices.Contains(owners, model.Unindexed(p.Template)) {
 			users = append(users, p.Name)

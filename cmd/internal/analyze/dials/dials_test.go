@@ -37,6 +37,8 @@ func TestEdits(t *testing.T) {
 	}{
 		{source: "component a { fails every 9d repair 1h30m }" + needsA, what: "repair", want: "repair 1h }"},
 		{source: "component a { fails every 9d repair 2 hours }" + needsA, what: "repair", want: "repair 90m }"},
+		{source: "service a { fails every 9d repair 20m travel 20m }", what: "repair", want: "repair 15m travel 20m"},
+		{source: "service a { fails every 9d repair rate 0.5/h }", what: "repair"},
 		{source: "component a { fails every 9d repair 4h / 2 }" + needsA, what: "repair", want: "repair 90m }"},
 		{
 			source: "component a { fails every 9d repair lognormal(median 2h, sigma 1) }" + needsA,
@@ -59,12 +61,26 @@ func TestEdits(t *testing.T) {
 			source: "param r = 2h\ncomponent a { fails every 9d repair r }" + needsA, set: map[string]string{"r": "1h"},
 			what: "repair", want: "repair min(r, 45m)",
 		},
+		{
+			source: "domain z[2] { fails every 5y repair 1h\nparam r = 2h\ncomponent a { fails every 9d repair r } }\n" +
+				"set z[2].r = 1h\nsystem top = any of z.a",
+			what: "repair", want: "repair min(r, 90m)",
+		},
 		{source: "use \"team.nines\" as t { gap = 12h }\nservice top { needs t.db }", what: "backup", want: "{ gap = 8h }"},
+		{source: "use \"team.nines\" as t\nservice top { needs t.db }", what: "backup", want: "set t.gap = 12h\nuse"},
+		{source: "use \"team.nines\" as t\nset t.gap = 6h\nservice top { needs t.db }", what: "backup", want: "set t.gap = 4h"},
+		{
+			source: "use \"team.nines\" as t { gap = 12h }\nuse \"team.nines\" as u { gap = 2h }\nservice top { needs t.db, u.db }",
+			what:   "backup", want: "as t { gap = 8h }\nuse \"team.nines\" as u { gap = 2h }",
+		},
 
 		// Shares and replicas.
 		{source: pod + "standby a { pod x 2 switch 1m succeeds 90% else 1h }" + needsA, what: "share", want: "succeeds 95%"},
 		{source: pod + "store a { pod x 2 read 1 write 2 }" + needsA, what: "number", want: "pod x 3 read 2 write 2"},
 		{source: pod + "service a { runs pod x 1 }", what: "number", want: "pod x 2"},
+		{source: pod + "service a { runs 2 of pod replicas 3 }", what: "number", want: "replicas 4"},
+		{source: "component pod[3] { fails every 30d repair 5m }\nsystem a = 2 of pod", what: "number", want: "pod[4]"},
+		{source: "component pod[3] { fails every 30d repair 5m }\nsystem a = all of pod", what: "number"},
 		{source: pod + "store a { pod x 1 read 1 write 1 }" + needsA, what: "number"},
 		{source: pod + "service a { needs all of pod x 2 }", what: "number"},
 

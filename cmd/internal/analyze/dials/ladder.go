@@ -7,6 +7,7 @@ import (
 
 	"nines/cmd/internal/words/quantity"
 	"nines/dsl/syntax"
+	"nines/model"
 )
 
 // This file makes the ladders of times and shares.
@@ -21,7 +22,7 @@ type scale struct {
 
 var (
 	times = scale{write: writeTime, round: literals(`1ms 2ms 3ms 5ms 10ms 15ms 20ms 25ms 30ms 40ms 50ms 60ms 80ms 100ms
-		150ms 200ms 300ms 500ms 1s 2s 3s 5s 10s 15s 20s 30s 45s 1m 2m 3m 5m 10m 15m 20m 30m 45m 1h 90m 2h 3h 4h 6h 8h 12h
+		150ms 200ms 300ms 400ms 500ms 1s 2s 3s 4s 5s 10s 15s 20s 30s 45s 1m 2m 3m 5m 10m 15m 20m 30m 45m 1h 90m 2h 3h 4h 6h 8h 12h
 		1d 2d 3d 5d 1w 2w 3w 30d 45d 60d 90d 120d 180d 270d 1y 2y 3y 5y 10y 15y 20y 30y 50y 100y 200y 500y`)}
 	shares    = scale{write: writeShare, round: literals("0.01% 0.02% 0.05% 0.1% 0.2% 0.5% 1% 2% 3% 5% 10% 20% 30% 50%")}
 	successes = scale{write: writeShare, round: shares.round, isComplement: true}
@@ -74,6 +75,15 @@ func (s scale) moved(x, factor float64) float64 {
 	return s.amount(rounded * unit)
 }
 
+// edits returns the edits that multiply the amounts at some sites by factor.
+func (s scale) edits(sites []site, factor float64) (edits []model.Edit) {
+	for _, site := range sites {
+		value := s.moved(site.value, factor)
+		edits = append(edits, site.edit(value, s.write(value).Source))
+	}
+	return edits
+}
+
 // factors returns the factors that take x to each round value within the reach of a kind, the nearest first.
 func (s scale) factors(x float64, k Kind) (factors []float64) {
 	const (
@@ -107,18 +117,15 @@ func (f *Finder) add(k Kind, s scale, q syntax.Quantity) {
 		return
 	}
 	write := func(factor float64) Value {
-		if law != nil {
+		if law != nil && law.Name.Text != "fixed" {
 			return f.writeDistribution(law, s, factor)
 		}
 		return s.write(s.moved(sites[0].value, factor))
 	}
-	d := &Dial{Kind: k, Use: q.Extent().ModelPos(), From: write(1)}
+	d := &Dial{Kind: k, Use: q.Extent().ModelPos(), From: write(1), site: sites[0]}
 	for _, factor := range s.factors(sites[0].value, k) {
 		r := Rung{To: write(factor), Factor: max(factor, 1/factor), Raises: factor > 1 != s.isComplement}
-		for _, site := range sites {
-			value := s.moved(site.value, factor)
-			r.Edits = append(r.Edits, site.edit(value, s.write(value).Source))
-		}
+		r.Edits = s.edits(sites, factor)
 		d.Rungs = append(d.Rungs, r)
 	}
 	f.keep(d)

@@ -21,7 +21,10 @@ func (f *Finder) addReplicas(m *syntax.Members, s syntax.Statement) {
 	now := int(size.value)
 	newDial := func() *Dial {
 		kind := Kind{What: "number of " + syntax.Written(m.Part) + " replicas in", Rank: redundancy, MayHarm: true}
-		return &Dial{Kind: kind, Use: m.Size.Extent().ModelPos(), From: writeCount(now)}
+		if at := m.Size.Extent().Pos.Offset; at < s.Extent().Pos.Offset || at > s.Extent().EndPos.Offset { // of an array
+			kind.What = "number of replicas of"
+		}
+		return &Dial{Kind: kind, Use: m.Size.Extent().ModelPos(), From: writeCount(now), site: size}
 	}
 	rungAt := func(n int) Rung {
 		factor := float64(max(n, now)) / float64(min(n, now))
@@ -32,6 +35,10 @@ func (f *Finder) addReplicas(m *syntax.Members, s syntax.Statement) {
 
 	more := newDial()
 	more.FirstSpare = needed == now && !isStore
+	more.Counts = []model.Pos{more.Use}
+	if isStore && store.Read != nil && store.Write != nil {
+		more.Counts = append(more.Counts, store.Read.Extent().ModelPos(), store.Write.Extent().ModelPos())
+	}
 	const mostAdded = 3 // or as many as there are
 	for n := now + 1; n <= now+max(mostAdded, now) && (now > 1 || f.mayGrow(m)); n++ {
 		r := rungAt(n)
@@ -48,6 +55,41 @@ func (f *Finder) addReplicas(m *syntax.Members, s syntax.Statement) {
 		fewer.Rungs = append(fewer.Rungs, rungAt(n))
 	}
 	f.keep(fewer)
+}
+
+// addCountedRuns adds the dials for a service that gives the number of its instances with `replicas`.
+func (f *Finder) addCountedRuns(s *syntax.Service) {
+	for _, replicas := range syntax.OfType[*syntax.Replicas](s.Clauses) {
+		for _, runs := range syntax.OfType[*syntax.Runs](s.Clauses) {
+			if m := *runs.Members; m.Size == nil {
+				m.Size = replicas.Count
+				f.addReplicas(&m, s)
+			}
+		}
+	}
+}
+
+// addArray adds the dials for an array of components that is used only in one group, such as `2 of pod`.
+func (f *Finder) addArray(c *syntax.Component) {
+	size := c.Size
+	for _, replicas := range syntax.OfType[*syntax.Replicas](c.Clauses) {
+		size = replicas.Count
+	}
+	name := f.lookUp(c.Name.Span)
+	if size == nil || c.More != nil || name == nil || len(name.Places) != 2 { // the declaration and one use
+		return
+	}
+	for _, s := range f.trees[c.Pos.Filename].Statements {
+		_, isStore := s.(*syntax.Store)
+		syntax.Structures(s, func(x syntax.Expr) {
+			m, ok := x.(*syntax.Members)
+			if ok && !isStore && m.Part != nil && m.Size == nil && (m.K != nil || m.Word == "any") && f.lookUp(m.Part.Span) == name {
+				sized := *m
+				sized.Size = size
+				f.addReplicas(&sized, s)
+			}
+		})
+	}
 }
 
 // neededOf returns how many replicas must stay besides a spare. It is the whole size if that is unknown.

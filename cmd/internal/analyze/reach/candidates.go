@@ -20,23 +20,29 @@ import (
 type tier int
 
 const (
-	ownChange      tier = iota
-	awkwardChange       // it edits a used file, or brings a warning
-	secondProvider      // the last that a plan may have
+	ownChange    tier = iota
+	warnedChange      // it brings a warning
+	secondProvider
+	usedFile // it edits a file that --write cannot save; the last tier that a plan may have
 	failureRate
 )
 
 func (s *search) tierOf(c step) tier {
-	isElsewhere := func(e model.Edit) bool { return e.At.File != s.File }
 	switch {
 	case c.rank() == dials.FailureRate:
 		return failureRate
+	case s.editsUsedFile(c):
+		return usedFile
 	case c.fix != nil && summary.NeedsProvider(*c.fix) && !s.Fewest:
 		return secondProvider
-	case slices.ContainsFunc(c.edits(), isElsewhere) || s.addedWarnings(c.edits()) > 0:
-		return awkwardChange
+	case s.addedWarnings(c.edits()) > 0:
+		return warnedChange
 	}
 	return ownChange
+}
+
+func (s *search) editsUsedFile(c step) bool {
+	return slices.ContainsFunc(c.edits(), func(e model.Edit) bool { return e.At.File != s.File })
 }
 
 // allowed returns the candidates for q that change nothing that is to be kept.
@@ -66,14 +72,13 @@ func (s *search) fixesFor(q *model.Requirement) (fixes []model.Improvement) {
 	if outline, err := s.Rater.Fixes(s.unmetered, question); err == nil {
 		fixes = outline.Open
 	}
-	// The outline lacks retries, and the fixes that depend on which failures are to be survived or are announced.
-	if slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Kind == model.Called }) {
-		question.Unrated = false
-		question.Task = answer.QuickAdvice
-		question.Only = func(fix model.Improvement) bool { return fix.Change == model.Retry }
-		if solved, err := s.Rater.Fixes(s.unmetered, question); err == nil {
-			fixes = append(fixes, lists.Filter(slices.Concat(solved.Improvements, solved.Open), question.Only)...)
-		}
+	// The outline lacks retries and restart policies, and the fixes that depend on which failures are to be survived or are
+	// announced.
+	question.Unrated = false
+	question.Task = answer.QuickAdvice
+	question.Only = func(fix model.Improvement) bool { return fix.Change == model.Retry || fix.Change == model.Automate }
+	if solved, err := s.Rater.Fixes(s.unmetered, question); err == nil {
+		fixes = append(fixes, lists.Filter(slices.Concat(solved.Improvements, solved.Open), question.Only)...)
 	}
 	if v := s.verdict(nil, q); v.Status == model.Fail && (q.Survives != nil && !q.IsObjective() || q.Measure == model.Planned) {
 		s.Rater.Engines.Advise(s.unmetered, sys, []*model.Verdict{&v}, answer.ExplainQuestion{Rater: s.Rater})
@@ -85,22 +90,45 @@ func (s *search) fixesFor(q *model.Requirement) (fixes []model.Improvement) {
 	return fixes
 }
 
-// stepsOfFixes returns a step for each valid fix. It leaves out those that halve a number, which a dial moves instead.
+// stepsOfFixes returns a step for each valid fix. A dial takes the place of a fix that only moves its number, because it
+// can stop wherever that is enough.
 func (s *search) stepsOfFixes(fixes []model.Improvement) (steps []step) {
 	for _, fix := range fixes {
-		fix = s.Dials.KeepParams(fix)
-		if fix.Edits != nil && !fix.Change.IsWish() && s.isSafe(plan{{fix: &fix}}) {
+		if fix.Edits == nil || fix.Change.IsWish() {
+			continue
+		}
+		fix = s.Dials.WithParams(fix)
+		if same := s.countDials(fix); same != nil && s.isSafe(same) {
+			steps = append(steps, same...)
+		} else if s.isSafe(plan{{fix: &fix}}) {
 			steps = append(steps, step{fix: &fix})
 		}
 	}
 	return steps
 }
 
+// countDials returns the dials that do the same as a fix, or nil unless it only adds to numbers of replicas.
+func (s *search) countDials(fix model.Improvement) (same plan) {
+	added := map[model.Change]int{model.OneMore: 1, model.TwoMore: cmp.Or(fix.Added, 2)}[fix.Change]
+	for _, e := range fix.Edits {
+		covering := lists.Filter(s.dials, func(d *dials.Dial) bool {
+			return slices.Contains(d.Counts, e.At) && 0 < added && added <= len(d.Rungs)
+		})
+		if covering == nil {
+			return nil
+		}
+		for _, d := range covering {
+			same = same.with(step{dial: d, rung: added - 1})
+		}
+	}
+	return same
+}
+
 // stepsOfDials returns each dial at its last safe rung. One that may do harm is also tried at nearer rungs. Only a limit
 // on money can justify fewer replicas.
 func (s *search) stepsOfDials(q *model.Requirement) []step {
 	if s.dialSteps == nil {
-		for _, d := range s.Dials.All() {
+		for _, d := range s.dials {
 			s.dialSteps = append(s.dialSteps, s.stepsOfDial(d)...)
 		}
 	}
@@ -147,14 +175,13 @@ func (s *search) isSafe(p plan) bool {
 		return false
 	}
 	known := 0
-	removes := false
 	for _, c := range p {
 		if c.fix != nil {
 			known += s.addedWarnings(c.edits())
 		}
-		removes = removes || c.dial != nil && c.dial.Removes
 	}
-	return s.addedWarnings(p.edits()) <= known && !(removes && s.addsSinglePoint(edited))
+	uncut := slices.DeleteFunc(slices.Clone(p), func(c step) bool { return c.dial != nil && c.dial.Removes })
+	return s.addedWarnings(p.edits()) <= known && (len(uncut) == len(p) || !s.addsSinglePoint(s.Rater.Load(uncut.edits()), edited))
 }
 
 // addedWarnings returns the number of warnings that some edits add. That includes the error of a requirement.
@@ -173,7 +200,10 @@ func (s *search) addedWarnings(edits []model.Edit) (added int) {
 }
 
 // addsSinglePoint reports whether a failure stops requests by itself only in the edited model, or whether that is unknown.
-func (s *search) addsSinglePoint(edited *model.System) bool {
+func (s *search) addsSinglePoint(original, edited *model.System) bool {
+	if original == nil {
+		return true
+	}
 	singles := func(sys *model.System) (names map[[2]string]bool) {
 		outlines, err := s.Rater.Engines.For(answer.Trial).Outline(s.ctx, sys, answer.ExplainQuestion{Order: 1})
 		if err != nil {
@@ -187,7 +217,7 @@ func (s *search) addsSinglePoint(edited *model.System) bool {
 		}
 		return names
 	}
-	before, after := singles(s.Rater.System), singles(edited)
+	before, after := singles(original), singles(edited)
 	for name := range after {
 		if !before[name] {
 			return true

@@ -79,9 +79,9 @@ func Find(ctx context.Context, opts Options) (*summary.WholePlan, error) {
 		return nil, ctx.Err()
 	}
 	s.allowMoreWork()
-	steps = s.prune(steps)
+	steps = s.prune(steps, nil, s.guarded())
 	if unmet != nil {
-		return s.closest(s.loosen(steps), unmet)
+		return s.closest(s.loosen(steps, nil, s.guarded()), unmet)
 	}
 	return s.confirm(steps)
 }
@@ -119,7 +119,7 @@ func (s *search) meetAll(steps plan, requirements []*model.Requirement) (_ plan,
 	s.goals = nil
 	for _, q := range requirements {
 		s.allowMoreWork()
-		if grown, found := s.grow(steps, q, s.allowed(q), s.guarded(), secondProvider); found {
+		if grown, found := s.grow(steps, q, s.allowed(q), s.guarded(), usedFile); found {
 			steps = grown
 			s.goals = append(s.goals, q)
 		} else if s.statusBefore(q) == model.Fail {
@@ -130,7 +130,7 @@ func (s *search) meetAll(steps plan, requirements []*model.Requirement) (_ plan,
 }
 
 // guarded returns the requirements that a further step must not break.
-func (s *search) guarded() []*model.Requirement { return slices.Concat(s.met, s.goals) }
+func (s *search) guarded() []*model.Requirement { return slices.Concat(s.goals, s.met) }
 
 func (s *search) statusBefore(q *model.Requirement) model.Status {
 	return s.before[slices.IndexFunc(s.before, func(v model.Verdict) bool { return v.Requirement == q })].Status
@@ -139,7 +139,7 @@ func (s *search) statusBefore(q *model.Requirement) model.Status {
 // confirm returns the most modest version of some steps that `nines check` accepts. The search has decided with less
 // effort, so a number that only just passes may have to go further.
 func (s *search) confirm(steps plan) (best *summary.WholePlan, _ error) {
-	loose := s.shareEffort(s.loosen(steps))
+	loose := s.shareEffort(s.loosen(steps, nil, s.guarded()))
 	versions := lists.UniqueBy([]plan{loose, loose.further(), steps}, func(p plan) string { return answer.EditsKey(p.edits()) })
 	for _, version := range versions {
 		found, err := s.check(version)
@@ -164,59 +164,59 @@ func (s *search) confirm(steps plan) (best *summary.WholePlan, _ error) {
 
 // closest returns the result of a search that has left some requirements unmet. steps meet the others.
 func (s *search) closest(steps plan, unmet []*model.Requirement) (*summary.WholePlan, error) {
-	var breaks, kept []string
+	var obstacles []summary.RejectedPlan
 	for _, q := range unmet {
 		s.allowMoreWork()
-		broken, changed := s.obstacles(steps, q)
-		breaks = append(breaks, broken...)
-		kept = append(kept, changed...)
+		if o := s.obstacleTo(steps, q); o.Misses != nil || o.Kept != nil {
+			obstacles = append(obstacles, o)
+		}
 
 		s.allowMoreWork()
 		closer, found := s.grow(steps, q, s.allowed(q), s.guarded(), failureRate)
 		if found {
 			s.goals = append(s.goals, q)
-			closer = s.loosenFrom(s.pruneFrom(closer, steps), steps)
+			closer = s.loosen(s.prune(closer, steps, s.guarded()), steps, s.guarded())
 		} else { // Lower failure rates are worth knowing only if they are enough.
-			closer, _ = s.grow(steps, q, s.allowed(q), s.guarded(), secondProvider)
+			closer, _ = s.grow(steps, q, s.allowed(q), s.guarded(), usedFile)
 		}
 		steps = closer
 	}
 	found, err := s.check(steps)
 	if err == nil && !found.IsFound() {
-		found.Breaks = lists.Unique(breaks)
-		found.Kept = lists.Unique(kept)
+		found.Obstacles = obstacles
 	}
 	return found, err
 }
 
-// obstacles looks for a plan for q that ignores Options.Keep, or else one that also ignores the other requirements. It
-// returns the requirements that this plan breaks, and the kept names that it changes.
-func (s *search) obstacles(steps plan, q *model.Requirement) (broken, kept []string) {
+// obstacleTo looks for a plan for q that ignores Options.Keep, or else one that also ignores the other requirements. It
+// returns what rules that plan out.
+func (s *search) obstacleTo(steps plan, q *model.Requirement) summary.RejectedPlan {
+	o := summary.RejectedPlan{Meets: improve.TextOf(q)}
 	for _, guarded := range [][]*model.Requirement{s.guarded(), nil} {
-		free, found := s.grow(steps, q, s.candidates(q), guarded, secondProvider)
+		free, found := s.grow(steps, q, s.candidates(q), guarded, usedFile)
 		if !found {
 			continue
 		}
-		goals, met := s.goals, s.met
-		s.goals, s.met = []*model.Requirement{q}, guarded
-		free = s.loosenFrom(s.pruneFrom(free, steps), steps)
-		s.goals, s.met = goals, met
+		needed := append(slices.Clip(guarded), q)
+		free = s.loosen(s.prune(free, steps, needed), steps, needed)
 		for _, other := range s.guarded() {
 			if s.verdict(free, other).Status == model.Fail {
-				broken = append(broken, improve.TextOf(other))
+				o.Misses = append(o.Misses, improve.TextOf(other))
 			}
 		}
 		for _, c := range free {
-			kept = append(kept, s.keptBy(c)...)
+			o.Kept = lists.Unique(append(o.Kept, s.keptBy(c)...))
 		}
 		break
 	}
-	return broken, kept
+	return o
 }
 
 // check returns some steps with the verdicts of `nines check`.
 func (s *search) check(steps plan) (*summary.WholePlan, error) {
-	sys, after := s.Rater.System, s.before
+	steps = slices.SortedStableFunc(slices.Values(steps), func(a, b step) int { return a.rank() - b.rank() })
+	sys := s.Rater.System
+	after := s.before
 	var err error
 	if len(steps) > 0 {
 		sys, after, err = s.Check(s.unmetered, steps.edits())
@@ -244,8 +244,11 @@ func (s *search) check(steps plan) (*summary.WholePlan, error) {
 			found.After = append(found.After, after[i])
 		}
 	}
-	for _, c := range slices.SortedStableFunc(slices.Values(steps), func(a, b step) int { return a.rank() - b.rank() }) {
-		found.Changes = append(found.Changes, c.change())
+	for i, edits := range steps.editsByStep() {
+		change := steps[i].change()
+		change.Edits = lists.Unique(edits)
+		found.Changes = append(found.Changes, change)
+		found.EditsUsedFile = found.EditsUsedFile || s.editsUsedFile(steps[i])
 	}
 	if found.LowersRates() {
 		found.Status = model.Fail

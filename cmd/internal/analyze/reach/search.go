@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/dials"
 	"nines/cmd/internal/judge"
 	"nines/model"
 )
@@ -28,6 +29,7 @@ type search struct {
 	met    []*model.Requirement // by the unchanged model
 	goals  []*model.Requirement // the others that the steps so far meet
 
+	dials     []*dials.Dial
 	dialSteps []step
 	listed    map[*model.Requirement][]step // see candidates
 	verdicts  map[verdictKey]model.Verdict
@@ -43,7 +45,7 @@ type verdictKey struct {
 }
 
 func newSearch(ctx context.Context, opts Options) *search {
-	s := &search{Options: opts, unmetered: ctx}
+	s := &search{Options: opts, unmetered: ctx, dials: opts.Dials.All()}
 	s.ctx, s.solverWork = answer.Metered(ctx)
 	s.listed = map[*model.Requirement][]step{}
 	s.verdicts = map[verdictKey]model.Verdict{}
@@ -141,9 +143,6 @@ func (s *search) keeps(p plan, requirements []*model.Requirement) bool {
 	}
 	return s.isSafe(p) && !slices.ContainsFunc(requirements, isBroken)
 }
-
-// passes reports whether a plan meets the goals so far, and breaks nothing.
-func (s *search) passes(p plan) bool { return s.keeps(p, slices.Concat(s.goals, s.met)) }
 
 const (
 	leastGain  = 0.03 // the smallest change of a distance that counts as help

@@ -42,8 +42,13 @@ func (c step) clashesWith(other step) bool {
 		}
 		return append(slices.Clip(c.edits()), model.Edit{At: c.dial.Use})
 	}
-	isSameNumber := c.dial != nil && other.dial != nil && c.dial.Use == other.dial.Use
-	return isSameNumber || slices.Equal(c.edits(), other.edits()) || improve.Overlap(touched(c), touched(other))
+	switch {
+	case c.dial != nil && other.dial != nil:
+		return c.dial.IsSameNumber(other.dial) || improve.Overlap(c.edits(), other.edits())
+	case c.dial != nil && c.dial.IsMovedBy(other.edits()), other.dial != nil && other.dial.IsMovedBy(c.edits()):
+		return false
+	}
+	return slices.Equal(c.edits(), other.edits()) || improve.Overlap(touched(c), touched(other))
 }
 
 // change describes c for the outputs.
@@ -77,11 +82,27 @@ func (c step) change() summary.PlannedChange {
 // A plan is a list of steps that can be made together.
 type plan []step
 
-func (p plan) edits() (edits []model.Edit) {
-	for _, c := range p {
-		edits = append(edits, c.edits()...)
+func (p plan) edits() []model.Edit { return lists.Unique(slices.Concat(p.editsByStep()...)) }
+
+// editsByStep returns the edits of each step. If a fix moves the clause of a dial, the two share an edit.
+func (p plan) editsByStep() [][]model.Edit {
+	all := make([][]model.Edit, len(p))
+	for i, c := range p {
+		all[i] = slices.Clone(c.edits())
 	}
-	return lists.Unique(edits)
+	for _, c := range p {
+		if c.dial == nil {
+			continue
+		}
+		for old, replacement := range c.dial.Follow(slices.Concat(all...)) {
+			for _, edits := range all {
+				if i := slices.Index(edits, old); i >= 0 {
+					edits[i] = replacement
+				}
+			}
+		}
+	}
+	return all
 }
 
 // with returns a copy of p with more steps. Each replaces the steps that clash with it.

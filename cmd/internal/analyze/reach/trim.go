@@ -6,35 +6,31 @@ import (
 
 	"nines/cmd/internal/analyze/dials"
 	"nines/cmd/internal/words/lists"
+	"nines/model"
 )
 
 // This file makes a plan that passes as modest as it can be.
 
-// prune drops the steps that a plan can do without, the greatest effort first.
-func (s *search) prune(p plan) plan { return s.pruneFrom(p, nil) }
-
-// pruneFrom is like prune, but keeps the steps of base.
-func (s *search) pruneFrom(p, base plan) plan {
+// prune drops the steps that a plan can do without, the greatest effort first. It keeps the steps of base, and the needed
+// requirements.
+func (s *search) prune(p, base plan, needed []*model.Requirement) plan {
 	p = slices.Clone(p)
 	slices.SortStableFunc(p, func(a, b step) int {
 		return cmp.Or(cmp.Compare(s.tierOf(a), s.tierOf(b)), s.compareEffort(a, b))
 	})
 	for i := len(p) - 1; i >= 0; i-- {
-		if rest := slices.Delete(slices.Clone(p), i, i+1); !slices.Contains(base, p[i]) && s.passes(rest) {
+		if rest := slices.Delete(slices.Clone(p), i, i+1); !slices.Contains(base, p[i]) && s.keeps(rest, needed) {
 			p = rest
 		}
 	}
 	return p
 }
 
-// loosen turns the dials back as far as the plan still passes: first together, so that they share the work, and then each
-// alone. Each then shows how good its number must be.
-func (s *search) loosen(p plan) plan { return s.loosenFrom(p, nil) }
-
-// loosenFrom is like loosen, but leaves the steps of base as they are.
-func (s *search) loosenFrom(p, base plan) plan {
+// loosen turns the dials back as far as the plan still keeps the needed requirements: first together, so that they share
+// the work, and then each alone. Each then shows how good its number must be. The steps of base stay as they are.
+func (s *search) loosen(p, base plan, needed []*model.Requirement) plan {
 	const parts = 8
-	p = s.firstPassing(parts, func(part int) plan {
+	p = s.firstPassing(parts, needed, func(part int) plan {
 		turned := p
 		for i, c := range p {
 			if !slices.Contains(base, c) {
@@ -45,16 +41,16 @@ func (s *search) loosenFrom(p, base plan) plan {
 	})
 	for i, c := range slices.Backward(p) {
 		if !slices.Contains(base, c) {
-			p = s.firstPassing(c.rung, func(rung int) plan { return p.turned(i, rung) })
+			p = s.firstPassing(c.rung, needed, func(rung int) plan { return p.turned(i, rung) })
 		}
 	}
 	return p
 }
 
 // firstPassing finds by bisection the first of the versions 0 to last of a plan that passes. The last is known to pass.
-func (s *search) firstPassing(last int, version func(int) plan) plan {
+func (s *search) firstPassing(last int, needed []*model.Requirement, version func(int) plan) plan {
 	for first := 0; first < last; {
-		if middle := (first + last) / 2; s.passes(version(middle)) {
+		if middle := (first + last) / 2; s.keeps(version(middle), needed) {
 			last = middle
 		} else {
 			first = middle + 1
@@ -78,8 +74,8 @@ func (s *search) shareEffort(p plan) plan {
 		}
 		less := p.with(own)
 		for _, partner := range s.partners(less) {
-			if shared := less.with(partner); s.passes(shared) {
-				p = s.loosen(shared)
+			if shared := less.with(partner); s.keeps(shared, s.guarded()) {
+				p = s.loosen(shared, nil, s.guarded())
 				break
 			}
 		}

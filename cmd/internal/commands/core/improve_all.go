@@ -17,7 +17,9 @@ func meetAll(p *cli.Program, a *analyze.Analyzer, improved *analyze.Improved, op
 	r := newImproveReport(p, a, improved, f)
 	r.IsWholeOnly = true
 	var unsaved error // The plan is worth showing even if it cannot be saved.
-	if f.write != "" && plan.IsFound() {
+	if f.write != "" && plan.IsFound() && plan.EditsUsedFile {
+		unsaved = exit.Usage(exit.NoHint, "%s was not written, because the plan also changes a used file.", f.write)
+	} else if f.write != "" && plan.IsFound() {
 		unsaved = writeImproved(p, a, improved, plan.Edits(), r, f)
 	}
 	if unsaved != nil {
@@ -28,7 +30,7 @@ func meetAll(p *cli.Program, a *analyze.Analyzer, improved *analyze.Improved, op
 			return err
 		}
 	}
-	if err := publishImproved(p, r, f, plan.IsFound()); err != nil {
+	if err := publishImproved(p, r, f, r.Written != ""); err != nil {
 		return err
 	}
 	switch {

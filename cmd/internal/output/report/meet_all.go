@@ -14,6 +14,9 @@ import (
 func (in Input) MeetAllCommand(saved string, flags ...string) string {
 	if saved == "" {
 		saved = filepath.Join(filepath.Dir(in.File), "better.nines")
+		if filepath.Base(in.File) == filepath.Base(saved) {
+			saved = filepath.Join(filepath.Dir(in.File), "better-2.nines")
+		}
 	}
 	words := []string{"nines improve", summary.ShellFile(in.File), "--meet-all"}
 	if in.Scenario != "" {

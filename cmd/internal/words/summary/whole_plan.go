@@ -13,11 +13,19 @@ type WholePlan struct {
 	Status  model.Status
 	Changes []PlannedChange // the least effort first
 
+	EditsUsedFile bool // so the model cannot be saved as one file
+
 	System        *model.System   // the model with the changes
 	Before, After []model.Verdict // on each selected requirement, without and with the changes
 
-	// If the search fails, a plan may still exist that breaks these met requirements, and changes these kept names.
-	Breaks, Kept []string
+	Obstacles []RejectedPlan // if the search fails
+}
+
+// A RejectedPlan says why the search has rejected a plan that meets one more requirement.
+type RejectedPlan struct {
+	Meets  string   // that requirement
+	Misses []string // the others that the plan would miss
+	Kept   []string // the names in --keep that it would change
 }
 
 // A PlannedChange is a fix, or a number that moves. For such a number, the Improvement has only its edits, and their
@@ -81,6 +89,15 @@ func (p *WholePlan) Edits() (edits []model.Edit) {
 		edits = append(edits, c.Edits...)
 	}
 	return lists.Unique(edits)
+}
+
+// Blocking returns the requirements and the kept names of all obstacles.
+func (p *WholePlan) Blocking() (requirements, kept []string) {
+	for _, o := range p.Obstacles {
+		requirements = append(requirements, o.Misses...)
+		kept = append(kept, o.Kept...)
+	}
+	return lists.Unique(requirements), lists.Unique(kept)
 }
 
 // LowersRates reports whether some change lowers a failure rate.

@@ -207,6 +207,9 @@ func (p *proposer) retriesAndCapacity(s *structure.Structure, target *structure.
 		case isFailedCall(cost):
 			fix.Change = model.Retry
 			changed, at = withRetry(p.sys, cause)
+			if at != nil && cost.Cause == causeErrors { // A plain `needs` has no call of its own.
+				at = slices.Concat(at, []model.Pos{{}}, servicesBehind(p.sys, target.Target))
+			}
 		case cost.Cause == causeOverload && p.text == nil && !capacityProposed: // one fix covers all overloaded nodes
 			capacityProposed = true
 			nodes := s.Overloaded(target.Target)
@@ -229,6 +232,17 @@ func (p *proposer) retriesAndCapacity(s *structure.Structure, target *structure.
 		all = append(all, proposal{fix: fix, changed: changed})
 	}
 	return all
+}
+
+// servicesBehind returns the positions of the target and of the services that it depends on.
+func servicesBehind(sys *model.System, target model.Target) (at []model.Pos) {
+	needed := sys.Hard().NeedsOf(target.Node).Nodes
+	for node, n := range sys.Nodes {
+		if n.Kind == model.Service && needed[node] {
+			at = append(at, n.Pos)
+		}
+	}
+	return at
 }
 
 // isFailedCall reports whether a cause of downtime is calls that are lost, time out or return an error.

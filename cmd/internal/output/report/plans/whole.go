@@ -149,15 +149,15 @@ func (r *Improved) wholeRemarks() (sentences []string) {
 		before := r.System.Targets[0].Money.Running * model.Month
 		sentences = append(sentences, "The running cost goes from "+quantity.Money(before)+" to "+r.Money(before+*added)+" per month.")
 	}
-	var obstacles []string
-	if p.Breaks != nil {
-		obstacles = append(obstacles, "would break "+report.QuotedRequirements(p.Breaks))
-	}
-	if p.Kept != nil {
-		obstacles = append(obstacles, "would change "+safe.Text(model.JoinNames(p.Kept))+", which --keep rules out")
-	}
-	if obstacles != nil {
-		sentences = append(sentences, "Another plan gets further, but "+strings.Join(obstacles, ", and ")+".")
+	for _, o := range p.Obstacles {
+		var drawbacks []string
+		if o.Misses != nil {
+			drawbacks = append(drawbacks, "miss "+report.QuotedRequirements(o.Misses))
+		}
+		if o.Kept != nil {
+			drawbacks = append(drawbacks, "change "+safe.Text(model.JoinNames(o.Kept))+", which --keep rules out")
+		}
+		sentences = append(sentences, "Another plan meets `"+safe.Text(o.Meets)+"`, but would "+strings.Join(drawbacks, " and ")+".")
 	}
 	for i, v := range p.After {
 		if v.Status == model.Undecided {
@@ -208,11 +208,14 @@ func (r *Improved) wholeValues() (shown []summary.Shown) {
 
 // nextAfterWhole suggests what to do after a plan for all requirements. The block is empty if nothing is left to do.
 func (r *Improved) nextAfterWhole() layout.Block {
-	switch p := r.Whole; {
-	case p.Kept != nil:
-		return layout.NextStep("remove " + safe.Text(model.JoinNames(p.Kept)) + " from --keep, or relax a requirement.")
+	p := r.Whole
+	switch _, kept := p.Blocking(); {
+	case kept != nil:
+		return layout.NextStep("remove " + safe.Text(model.JoinNames(kept)) + " from --keep, or relax a requirement.")
 	case !p.IsFound():
 		return layout.NextStep("relax a requirement, or add your own change as a `scenario`.")
+	case p.EditsUsedFile:
+		return layout.NextStep("make the changes at the places shown, and run nines check.")
 	case r.Written == "" && p.Changes != nil && r.SavingCommand != "":
 		return layout.NextCommand(r.SavingCommand)
 	}

@@ -12,8 +12,8 @@ type wholePlan struct {
 	Changes      []plannedChange  `json:"changes"`             // the changes to make, or those that come closest
 	Requirements []plannedVerdict `json:"requirements"`        // each selected requirement
 	Cost         *float64         `json:"cost,omitempty"`      // added cost per month of all changes; absent if the model has no prices
-	Obstacles    []string         `json:"obstacles,omitempty"` // the met requirements that another plan would break
-	Kept         []string         `json:"kept,omitempty"`      // the names in --keep that another plan would change
+	Obstacles    []string         `json:"obstacles,omitempty"` // the requirements that another plan would miss, in order to meet one that this plan misses
+	Kept         []string         `json:"kept,omitempty"`      // the names in --keep that such a plan would change
 }
 
 type plannedChange struct {
@@ -46,9 +46,8 @@ func (r *Improved) wholeJSON() *wholePlan {
 		Changes:      []plannedChange{},
 		Requirements: []plannedVerdict{},
 		Cost:         r.addedCost(),
-		Obstacles:    p.Breaks,
-		Kept:         p.Kept,
 	}
+	out.Obstacles, out.Kept = p.Blocking()
 	for _, c := range p.Changes {
 		change := plannedChange{
 			Text:    c.Action(nil),
