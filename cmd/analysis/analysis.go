@@ -126,6 +126,7 @@ func (m *Model) newAnalyzer() *analyze.Analyzer {
 	a.MaxNodes = m.options.MaxNodes
 	a.MaxStates = m.options.MaxStates
 	a.Targets = m.targets
+	a.AllWarnings = true
 	a.At = m.options.Period.Seconds()
 	a.Seed = cmp.Or(m.options.Seed, analyze.DefaultSeed)
 	if m.options.Progress != nil {

@@ -75,6 +75,7 @@ func TestAdvice(t *testing.T) {
 				t.Skip("the model has no service")
 			}
 			a.Workers = 1
+			a.AllWarnings = true
 			brief := adviceOf(t, a, false)
 			parallel := analyzerOf(t, file, "")
 			parallel.Workers = 3

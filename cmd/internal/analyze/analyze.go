@@ -38,6 +38,10 @@ type Options struct {
 	Observer Observer // receives the progress; may be nil
 	Timeout  string   // the time limit of the context as the user wrote it, for messages
 
+	// AllWarnings lets a fix also list the warnings on names that it leaves unused, as programs expect. People read those
+	// as a risk of the design.
+	AllWarnings bool
+
 	// Typing limits the effort, so that the answers can follow each keystroke. A value may then be less precise or
 	// absent, and a requirement undecided.
 	Typing bool

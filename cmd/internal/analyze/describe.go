@@ -17,27 +17,27 @@ import (
 // warnings that they bring. In each function, rater is nil if the model has no source.
 
 // describeEdits calls describeFix for the fixes of x whose effect is large enough to be shown.
-func describeEdits(rater *answer.Rater, x *model.Explanation) {
+func (a *Analyzer) describeEdits(rater *answer.Rater, x *model.Explanation) {
 	for i := range x.Improvements {
 		if fix := &x.Improvements[i]; !(math.Abs(summary.SavedShare(x, *fix)) < summary.LeastSaving) {
-			describeFix(rater, fix, fix.Edits)
+			a.describeFix(rater, fix, fix.Edits)
 		}
 	}
 	if x.Scenario != nil {
-		describeFix(rater, x.Scenario, x.Scenario.Edits)
+		a.describeFix(rater, x.Scenario, x.Scenario.Edits)
 	}
 }
 
 // describeSteps calls describeFix for each step of a plan, which may be nil. Steps can bring a warning together, as when
 // the tries of nested calls multiply.
-func describeSteps(rater *answer.Rater, plan *model.Plan) {
+func (a *Analyzer) describeSteps(rater *answer.Rater, plan *model.Plan) {
 	if plan == nil {
 		return
 	}
 	var adopted []model.Edit // by the scenarios among the earlier steps
 	for i := range plan.Steps {
 		fix := &plan.Steps[i].Improvement
-		describeFix(rater, fix, plan.Edits())
+		a.describeFix(rater, fix, plan.Edits())
 		if fix.Change == model.Adopt {
 			adopted = lists.Unique(append(adopted, fix.Edits...))
 		} else if fix.Change.Adds() && adopted != nil {
@@ -64,7 +64,7 @@ func recount(fix *model.Improvement, original, changed *model.System) {
 }
 
 // describeFix sets the fields of a fix that follow from its edits. all holds its edits and those that are made with them.
-func describeFix(rater *answer.Rater, fix *model.Improvement, all []model.Edit) {
+func (a *Analyzer) describeFix(rater *answer.Rater, fix *model.Improvement, all []model.Edit) {
 	if rater == nil || fix.Edits == nil {
 		return
 	}
@@ -79,6 +79,7 @@ func describeFix(rater *answer.Rater, fix *model.Improvement, all []model.Edit) 
 	isOwn := func(e model.Edit) bool { return slices.Contains(fix.Edits, e) }
 	for _, d := range addedWarnings(rater, slices.DeleteFunc(slices.Clone(all), isOwn), all) {
 		switch {
+		case summary.IsAboutUnusedName(d) && !a.AllWarnings:
 		case d.Code != dsl.RetryStorm:
 			fix.Warnings = append(fix.Warnings, d.Summary)
 		case fix.Storm == "":
@@ -105,12 +106,11 @@ func joinedStandby(rater *answer.Rater, fix model.Improvement) string {
 }
 
 // addedWarnings returns the warnings and the notes on retry storms that the model has with the edits after, beyond those
-// that it has with the edits before. An old warning with other numbers in it is not added, and neither is one on a
-// name that nothing uses any more, which is no risk of the design.
+// that it has with the edits before. An old warning with other numbers in it is not added.
 func addedWarnings(rater *answer.Rater, before, after []model.Edit) (added []model.Diagnostic) {
 	warningsWith := func(edits []model.Edit) []model.Diagnostic {
 		return lists.Filter(rater.Diagnostics(edits), func(d model.Diagnostic) bool {
-			return d.Severity == model.Warning && !summary.IsAboutUnusedName(d) || d.Code == dsl.RetryStorm
+			return d.Severity == model.Warning || d.Code == dsl.RetryStorm
 		})
 	}
 	for _, now := range lists.Group(warningsWith(after), func(d model.Diagnostic) string { return d.Code }) {

@@ -145,7 +145,7 @@ func (a *Analyzer) WithFixes(ctx context.Context, x *summary.Focused, downtime *
 	}
 	text.Takeover = instantFailover
 	a.rater(text).AddFixes(ctx, x)
-	describeEdits(a.rater(text), &x.Explanation)
+	a.describeEdits(a.rater(text), &x.Explanation)
 	if s := x.Scenario; s != nil {
 		s.Value = released(bareBasis(x.Target), s.Value)
 	}

@@ -138,7 +138,7 @@ func (a *Analyzer) addImproved(ctx context.Context, improved *Improved, goals []
 			return g.explainError(err)
 		}
 		a.settlePlan(a.rater(improved.text), plan)
-		describeSteps(a.rater(improved.text), plan)
+		a.describeSteps(a.rater(improved.text), plan)
 		a.release(outputs{plan: plan})
 		if g.isAdvice {
 			improved.Further = append(improved.Further, *plan)
@@ -330,7 +330,7 @@ func planForLimits(ctx context.Context, limits []outageLimit, opts improve.Optio
 func (a *Analyzer) findPlan(ctx context.Context, name string, text *edit.Text, opts improve.Options) (*model.Plan, error) {
 	plan, err := improve.Find(ctx, name, a.planOptions(text, opts))
 	if plan != nil {
-		describeSteps(a.rater(text), plan)
+		a.describeSteps(a.rater(text), plan)
 		a.release(outputs{plan: plan})
 	}
 	return plan, err

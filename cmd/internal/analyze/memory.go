@@ -241,7 +241,7 @@ func (a *Analyzer) explanations(ctx context.Context, names []string, d details) 
 	found, err := a.engines().Explain(ctx, a.System, q, evaluate)
 	if err == nil {
 		for i := range found.List {
-			describeEdits(q.Rater, &found.List[i])
+			a.describeEdits(q.Rater, &found.List[i])
 		}
 		a.release(outputs{explanations: found.List})
 	}

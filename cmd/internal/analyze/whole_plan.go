@@ -81,7 +81,7 @@ func (a *Analyzer) wholePlan(
 	for _, c := range found.Changes {
 		described.Steps = append(described.Steps, model.Step{Improvement: c.Improvement})
 	}
-	describeSteps(search.Rater, &described)
+	a.describeSteps(search.Rater, &described)
 	for i, step := range described.Steps {
 		found.Changes[i].Improvement = step.Improvement
 	}

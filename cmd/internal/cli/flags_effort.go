@@ -55,6 +55,7 @@ func (f *DecideFlags) ApplyTo(a *analyze.Analyzer) analyze.DecideOptions {
 	a.Limits = f.Limits
 	a.Seed = f.seed
 	a.Workers = f.workers
+	a.AllWarnings = !f.OneFix
 	return analyze.DecideOptions{
 		SimulateAll: f.simulate,
 		OneFix:      f.OneFix,

@@ -76,8 +76,9 @@ func explain(p *cli.Program, files []string, f *explainFlags, cutsAsked bool) er
 		return err
 	}
 	a.Limits = f.Limits
-	defer p.ShowEarlyAnswer(a)()
 	isJSON := f.Format.Value == "json"
+	a.AllWarnings = isJSON
+	defer p.ShowEarlyAnswer(a)()
 	e, err := a.Explain(p.Ctx, analyze.ExplainOptions{
 		Cuts:          f.cuts,
 		Order:         f.order,

@@ -152,6 +152,7 @@ func improve(p *cli.Program, files []string, f *improveFlags) error {
 		return err
 	}
 	a.Limits = f.Limits
+	a.AllWarnings = f.Format.Value == "json"
 	defer p.ShowEarlyAnswer(a)()
 	needsOnePlan := f.write != "" || f.picture.File != "" // --write or --plot
 	opts := analyze.ImproveOptions{
