@@ -36,13 +36,13 @@ type cascadeCounts struct {
 // TestAgreementOnCascades solves random models that combine start dependencies, cold starts, recovery tails, priorities
 // and reduced service. The solver, the simulator and the reference interpreter must agree wherever two of them answer.
 func TestAgreementOnCascades(t *testing.T) {
-	seeds := modeltest.Sample(4, 500)
+	seeds := modeltest.Sample(modeltest.Cases(2, 4), 500)
 	var counts cascadeCounts
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { compareCascade(t, seed, &counts) })
 	}
 	t.Logf("%d models: %+v", seeds, counts)
-	if counts.answered < seeds*3/4 || counts.interpreted < seeds/4 || counts.tails < seeds/5 {
+	if counts.answered < seeds*3/4 || counts.interpreted < max(1, seeds/4) || counts.tails < seeds/5 {
 		t.Error("too few models were compared")
 	}
 	if counts.missed > counts.simulated/1000 {

@@ -116,10 +116,11 @@ func TestPrioritiesFailOverTogether(t *testing.T) {
 		standby site { a, b switch fixed(3h) returns }
 		service paid { demand 100 rps  priority high  needs site }
 		service free { demand 100 rps  needs site }`
+	runs := modeltest.Cases(25, 60)
 	const failover, overload = 3e-5, 2e-5
-	wantWithin(t, "system s = paid"+design, 60, model.Unavailability, failover)
-	wantWithin(t, "system s = free"+design, 60, model.Unavailability, failover+overload)
-	wantWithin(t, "system s = series(paid, free)"+design, 60, model.Unavailability, failover+overload)
+	wantWithin(t, "system s = paid"+design, runs, model.Unavailability, failover)
+	wantWithin(t, "system s = free"+design, runs, model.Unavailability, failover+overload)
+	wantWithin(t, "system s = series(paid, free)"+design, runs, model.Unavailability, failover+overload)
 }
 
 // TestRetryOnConnectFailure follows a request through every state of three members.
@@ -185,7 +186,7 @@ func TestFailoverIgnoresChecksOfPools(t *testing.T) {
 	} {
 		want := solved(t, common+design, model.Unavailability).Value
 		wantSolved(t, common+design+pool, model.Unavailability, want, 0.01)
-		wantWithin(t, common+design+pool, 40, model.Unavailability, want)
+		wantWithin(t, common+design+pool, modeltest.Cases(15, 40), model.Unavailability, want)
 	}
 }
 

@@ -36,7 +36,7 @@ func followingMembers(t *testing.T, sys *model.System, opts Options) (*Report, [
 // TestCountedTimers simulates large standbys whose times are not exponential, once by counting their members and once
 // by following each member. The two confidence intervals of every measure must overlap.
 func TestCountedTimers(t *testing.T) {
-	runs := modeltest.Sample(8, 1000)
+	runs := modeltest.Sample(modeltest.Cases(4, 8), 1000)
 	for _, c := range []struct {
 		text   string
 		method Method
@@ -62,7 +62,8 @@ func TestCountedTimers(t *testing.T) {
 // each member.
 func TestCountedCauses(t *testing.T) {
 	sys := simtest.Load(t, simtest.SpareNodes(7, 8, "fails every 30h repair 2h", "detect 10m switch 20m"))
-	opts := Options{Runs: 30, Method: Plain, At: hour, Causes: []string{"training"}, Windows: []float64{10 * day}}
+	runs := modeltest.Cases(12, 30)
+	opts := Options{Runs: runs, Method: Plain, At: hour, Causes: []string{"training"}, Windows: []float64{10 * day}}
 	opts.Confidence = 0.9999
 	counted := simulate(t, sys, opts).Results[0]
 	report, _ := followingMembers(t, sys, opts)

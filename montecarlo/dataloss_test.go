@@ -89,7 +89,7 @@ store a { fragments 2 of disk x 4 }`,
 			}
 			want, _ := exact[0].Find(model.MTTDL)
 			r := simulate(t, sys, Options{
-				Events:     int64(modeltest.Sample(400_000, 4_000_000)),
+				Events:     int64(modeltest.Sample(modeltest.Cases(200_000, 400_000), 4_000_000)),
 				Seed:       1,
 				Confidence: 0.99,
 				Targets:    []string{"a"},

@@ -15,7 +15,7 @@ import (
 func reliabilityOf(t *testing.T, sys *model.System, at float64) *model.Result {
 	t.Helper()
 	r := simulate(t, sys, Options{
-		Events:     int64(modeltest.Sample(400_000, 4_000_000)),
+		Events:     int64(modeltest.Sample(modeltest.Cases(200_000, 400_000), 4_000_000)),
 		Seed:       1,
 		At:         at,
 		Confidence: 0.99,

@@ -132,7 +132,7 @@ func everyday(r *rand.Rand) string {
 // miss a rare event, so a miss counts only if it recurs with eight times as many runs.
 func TestEveryday(t *testing.T) {
 	compared := 0
-	for seed := range uint64(modeltest.Sample(3, 100)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(2, 3), 100)) {
 		text := everyday(rand.New(rand.NewPCG(seed, 7)))
 		sys := simtest.Load(t, text)
 		_, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true, MaxStates: 1000})

@@ -63,7 +63,8 @@ func TestRareAgreementOnPairs(t *testing.T) {
 	design := func(features ...feature) string {
 		return hoursBetweenFailures.ReplaceAllString(shopWith(features...), "${1}00h")
 	}
-	pairs := samplePairs(slices.Concat(inspections, mainFeatures), modeltest.Sample(8, 600), "inspected pods+store")
+	count := modeltest.Sample(modeltest.Cases(3, 8), 600)
+	pairs := samplePairs(slices.Concat(inspections, mainFeatures), count, "inspected pods+store")
 	checkRarePairs(t, design, pairs, model.Unavailability, model.Outages, model.MTTF)
 }
 

@@ -38,7 +38,7 @@ system s = site`,
 			}
 			want, _ := exact[0].Find(model.MTTF)
 			r := simulate(t, sys, Options{
-				Events:     int64(modeltest.Sample(600_000, 6_000_000)),
+				Events:     int64(modeltest.Sample(modeltest.Cases(300_000, 600_000), 6_000_000)),
 				Seed:       1,
 				Confidence: 0.99,
 				Targets:    []string{"s"},

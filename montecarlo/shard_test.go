@@ -44,12 +44,13 @@ func hopeful() (*model.System, Options) {
 // TestShards checks that merging shards in reverse order gives the same report as a single simulation.
 func TestShards(t *testing.T) {
 	never, some := hopeful()
+	runs := modeltest.Cases(133, 333)
 	for name, c := range map[string]struct {
 		sys *model.System
 		o   Options
 	}{
-		"cycles":    {microservices(), Options{Runs: modeltest.Sample(100, 300), Seed: 3}},
-		"windows":   {zones(), Options{Runs: 333, Windows: []float64{30 * day, model.Year}, Horizon: 10 * day}},
+		"cycles":    {microservices(), Options{Runs: modeltest.Sample(modeltest.Cases(40, 100), 300), Seed: 3}},
+		"windows":   {zones(), Options{Runs: runs, Windows: []float64{30 * day, model.Year}, Horizon: 10 * day}},
 		"coupled":   {standbys(), Options{Runs: 20, Windows: []float64{30 * day}}},
 		"few":       {pair(day, hour, 1), Options{Runs: 3}},
 		"some give": {never, some},
@@ -133,7 +134,7 @@ func TestResume(t *testing.T) {
 		sys *model.System
 		o   Options
 	}{
-		"runs":  {microservices(), Options{Runs: modeltest.Sample(modeltest.Cases(100, 300), 1500), Seed: 3}},
+		"runs":  {microservices(), Options{Runs: modeltest.Sample(modeltest.Cases(40, 300), 1500), Seed: 3}},
 		"until": {zones(), Options{Until: 0.3, Windows: []float64{30 * day}, Horizon: 10 * day}},
 	} {
 		want := simulate(t, c.sys, c.o)

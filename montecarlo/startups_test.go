@@ -105,7 +105,8 @@ func TestManyServicesWaitForOneRegistry(t *testing.T) {
 	}
 	sys.Targets = sys.Targets[:1]
 	measures := []model.Measure{model.Unavailability}
-	simulated, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{Runs: 100, Seed: 1, Measures: measures})
+	runs := modeltest.Cases(50, 100)
+	simulated, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{Runs: runs, Seed: 1, Measures: measures})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 	"nines/montecarlo/internal/simtest"
 )
 
@@ -24,6 +25,7 @@ func TestUnseenRecoveryTail(t *testing.T) {
 		`
 	const hour = 3600 / (10000 * model.Year) // the unavailability from one hour per failure of db
 	const side = 721 * 3600 / (100 * model.Year)
+	runs := modeltest.Cases(10, 100)
 	for clauses, rare := range map[string]float64{
 		"needs db":                                           hour,
 		"needs db uses index":                                hour,
@@ -39,7 +41,7 @@ func TestUnseenRecoveryTail(t *testing.T) {
 		"needs left or right":                                side * side,
 	} {
 		sys := simtest.Load(t, parts+"service s { needs link "+clauses+" }")
-		found, err := Simulate(t.Context(), sys, Options{Runs: 100, Confidence: 0.999, Targets: []string{"s"}})
+		found, err := Simulate(t.Context(), sys, Options{Runs: runs, Confidence: 0.999, Targets: []string{"s"}})
 		if err != nil {
 			t.Fatal(err)
 		}

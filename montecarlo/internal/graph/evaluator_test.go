@@ -17,7 +17,7 @@ import (
 func TestEvaluatorIsReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	var mixedSeen, loops, unsettled int
-	systems := modeltest.Sample(50, 1000)
+	systems := modeltest.Sample(modeltest.Cases(25, 50), 1000)
 	for range systems {
 		sys := simtest.RandomSystem(r)
 		g := New(sys)
