@@ -14,13 +14,15 @@ import (
 
 // TestRandomSystems compares random structures of independent components with the reference interpreter.
 func TestRandomSystems(t *testing.T) {
-	eachSeed(t, 20, 300, func(t *testing.T, seed uint64) { checkLongRun(t, &sketch.NewRandom(seed).System) })
+	eachSeed(t, modeltest.Cases(8, 20), 300, func(t *testing.T, seed uint64) {
+		checkLongRun(t, &sketch.NewRandom(seed).System)
+	})
 }
 
 // TestRandomTexts compares random models of the language, whose rates lie far apart, with the reference interpreter. The
 // interpreter can solve only about one in eight, so the test draws models until a fixed number have been compared.
 func TestRandomTexts(t *testing.T) {
-	wanted := modeltest.Sample(12, 100)
+	wanted := modeltest.Sample(modeltest.Cases(6, 12), 100)
 	compared := 0
 	seed := uint64(0)
 	for ; compared < wanted && seed < uint64(20*wanted); seed++ {

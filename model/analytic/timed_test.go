@@ -43,7 +43,7 @@ func harshTimedModel(r *rand.Rand) string {
 func TestTimedAgainstSimulation(t *testing.T) {
 	measures := []model.Measure{model.Unavailability, model.TimeUp, model.Outages, model.CompleteOutages}
 	solved := 0
-	cases := modeltest.Sample(25, 300)
+	cases := modeltest.Sample(modeltest.Cases(10, 25), 300)
 	for seed := range cases {
 		text := harshTimedModel(rand.New(rand.NewPCG(uint64(seed), 70)))
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

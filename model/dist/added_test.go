@@ -48,6 +48,9 @@ func TestAdd(t *testing.T) {
 				}
 			}
 		}
+		if name == "two infinite densities" {
+			continue // The integral is slow, so model/internal/integration has it.
+		}
 		mean, _ := Integrate(sum.Survival, 0, 200, Breaks(sum))
 		if math.Abs(mean/sum.Mean()-1) > 1e-7 {
 			t.Errorf("%s: the survival function gives the mean %g, want %g", name, mean, sum.Mean())

@@ -99,7 +99,7 @@ func TestPassageClosedForms(t *testing.T) {
 // TestPassageRandom compares Passage and Passage.From on random chains with exact arithmetic.
 func TestPassageRandom(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
-	for n := range modeltest.Sample(60, 120) {
+	for n := range modeltest.Sample(modeltest.Cases(20, 60), 120) {
 		q, start := randomChain(rng, []float64{0, 3, 20, 40}[n%4])
 		target := make(Set, len(q))
 		for i := range target {

@@ -14,7 +14,7 @@ import (
 // TestTransientRandom compares both transient solvers on random chains with a high-precision matrix exponential.
 func TestTransientRandom(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
-	for n := range modeltest.Sample(50, 100) {
+	for n := range modeltest.Sample(modeltest.Cases(20, 50), 100) {
 		decades := []float64{0, 2, 10, 25}[n%4]
 		q, start := randomChain(rng, decades)
 		at := math.Pow(10, (decades+4)*(rng.Float64()-0.5))

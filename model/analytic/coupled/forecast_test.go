@@ -92,7 +92,7 @@ func TestLargeStandbyIsRefused(t *testing.T) {
 func TestForecastIsLowerBound(t *testing.T) {
 	exponentialRepair := regexp.MustCompile(`repair ([0-9.]+[smhd])( })`) // gets two phases instead
 	withPhases := 0
-	for seed := range uint64(modeltest.Sample(6, 60)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(5, 6), 60)) {
 		for _, text := range []string{
 			modeltest.Random(seed, modeltest.Telling{}),
 			modeltest.Design(seed),

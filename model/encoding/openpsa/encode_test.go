@@ -216,7 +216,8 @@ func targetIndex(t *testing.T, s *model.System, name string) int {
 // TestRoundTrip checks that exporting a random system and importing it again preserves its failure probability.
 func TestRoundTrip(t *testing.T) {
 	compared := 0
-	for seed := range uint64(150) {
+	systems := modeltest.Cases(45, 150)
+	for seed := range uint64(systems) {
 		r := newSample(seed)
 		var text bytes.Buffer
 		if err := Encode(&text, r.s, r.down); err != nil {
@@ -242,8 +243,8 @@ func TestRoundTrip(t *testing.T) {
 			t.Errorf("seed %d: encoded twice it differs", seed)
 		}
 	}
-	if compared < 100 {
-		t.Errorf("%d systems are compared, want at least 100", compared)
+	if want := systems * 2 / 3; compared < want {
+		t.Errorf("%d systems are compared, want at least %d", compared, want)
 	}
 }
 
@@ -253,7 +254,7 @@ var product = regexp.MustCompile(`<sum-of-products name="([^"]*)"[^>]* probabili
 // TestScram checks that SCRAM gets the right probabilities from exported systems, to its six digits. It is skipped if
 // SCRAM is not installed.
 func TestScram(t *testing.T) {
-	for seed := range uint64(modeltest.Sample(4, 30)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(2, 4), 30)) {
 		r := newSample(seed)
 		var text bytes.Buffer
 		if err := Encode(&text, r.s, r.down); err != nil {

@@ -132,17 +132,17 @@ func TestTruncated(t *testing.T) {
 	}
 }
 
-// TestDeep checks that a chain of 30,000 gates is imported with bounded work and the right number of nodes, and that
+// TestDeep checks that a long chain of gates is imported with bounded work and the right number of nodes, and that
 // a formula of 990 nested negations has the right probability.
 func TestDeep(t *testing.T) {
 	var chain strings.Builder
-	const gates = 30_000
+	gates := modeltest.Cases(10_000, 30_000)
 	for i := range gates {
 		fmt.Fprintf(&chain, `<define-gate name="g%d"><or>%s<gate name="g%d"/></or></define-gate>`, i, a, i+1)
 	}
 	fmt.Fprintf(&chain, `<define-gate name="g%d">%s</define-gate>`, gates, b)
 	events := event("a", "0.5") + event("b", "0.5")
-	worktest.Limit(t, "chain", 350, func() {
+	worktest.Limit(t, "chain", uint64(350*gates/30_000), func() {
 		s := mustDecode(t, tree(chain.String(), events))
 		if len(s.Nodes) != gates+3 || len(s.Targets) != 1 || s.Targets[0].Name != "g0" {
 			t.Errorf("%d nodes, targets %v", len(s.Nodes), s.Targets)
@@ -168,7 +168,7 @@ func TestMany(t *testing.T) {
 // TestQuick checks that files designed to be slow are rejected quickly. They have many undefined names,
 // many cycles, or many lookups from deeply nested components.
 func TestQuick(t *testing.T) {
-	const n = 10_000
+	n := modeltest.Cases(3_000, 10_000)
 	var strangers, cycles, deep strings.Builder
 	for i := range n {
 		fmt.Fprintf(&strangers, `<define-gate name="a-gate-with-a-long-name-%d"><or><gate name="b-gate-with-a-long-name-%d"/></or></define-gate>`, i, i)
@@ -177,7 +177,7 @@ func TestQuick(t *testing.T) {
 	deep.WriteString(strings.Repeat(`<define-component name="c">`, maxContainers-1) + `<define-gate name="top"><or>`)
 	deep.WriteString(strings.Repeat(`<event name="c.c.c.c.c.c.c.c.a"/>`, n) + `</or></define-gate>` + strings.Repeat(`</define-component>`, maxContainers-1))
 	for _, text := range []string{strangers.String(), cycles.String(), deep.String()} {
-		worktest.Limit(t, text, 350, func() {
+		worktest.Limit(t, text, uint64(350*n/10_000), func() {
 			if s, _ := Decode(Options{}, File{"", []byte(tree(text))}); s != nil {
 				t.Errorf("%.80s: is read", text)
 			}
