@@ -12,6 +12,7 @@ import (
 
 	"nines/dsl/internal/symbols"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 var modelBlock = regexp.MustCompile("(?ms)^```nines[^\n]*\n(.*?)^```")
@@ -42,6 +43,7 @@ func referenceModels(t *testing.T) map[string]string {
 // place or confuses two names, the renamed model no longer loads as it did before.
 func TestIndex(t *testing.T) {
 	files, _ := filepath.Glob("../examples/*.nines")
+	files = files[:modeltest.Cases(3, len(files))]
 	texts := referenceModels(t)
 	for _, file := range files {
 		text, err := os.ReadFile(file)

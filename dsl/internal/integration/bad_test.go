@@ -13,6 +13,7 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // The files in testdata/bad hold models that must get errors, warnings or notes. Lines of `---` separate the models.
@@ -28,7 +29,7 @@ import (
 //	#! file NAME DURATION,...
 //
 // A diagnostic without a position in the file is expected on such a line, in column 0. Files that the model uses follow
-// it, each after a line `--- NAME`.
+// it, each after a line `--- NAME`. A slow model has the line `#! long`, which leaves it to the long tier.
 
 // expectation matches one expected diagnostic.
 var expectation = regexp.MustCompile(`###\s*(\d+) ([EWN]\d{3}) ([^#|]*)(?:\|([^#]*))?`)
@@ -48,11 +49,12 @@ type fixedLine struct {
 
 // A badCase is one model with its expected diagnostics and fixes.
 type badCase struct {
-	name  string
-	src   string
-	want  []expected
-	fixed []fixedLine
-	opts  dsl.Options
+	name   string
+	src    string
+	want   []expected
+	fixed  []fixedLine
+	opts   dsl.Options
+	isSlow bool
 }
 
 // badCases returns the faulty models in testdata/bad with their expected diagnostics, followed by generated ones that
@@ -70,7 +72,9 @@ func badCases(t testing.TB) []badCase {
 		}
 		line := 1
 		for _, text := range strings.Split(string(src), "---\n") {
-			cases = append(cases, readBad(fmt.Sprintf("%s:%d", filepath.Base(file), line), text))
+			if c := readBad(fmt.Sprintf("%s:%d", filepath.Base(file), line), text); !c.isSlow || modeltest.Long() {
+				cases = append(cases, c)
+			}
 			line += strings.Count(text, "\n") + 1
 		}
 	}
@@ -165,6 +169,8 @@ func (c *badCase) applyOption(text string) {
 			c.opts.Set = map[string]string{}
 		}
 		c.opts.Set[name] = value
+	case "long":
+		c.isSlow = true
 	case "scenario":
 		c.opts.Scenario = rest
 	case "file":
