@@ -75,8 +75,8 @@ func TestWideMarginIsDecided(t *testing.T) {
 		service mail { needs pg maintenance every 1y for 1h announced }
 		require `
 	requirements := []string{
-		"shop recovers within 1d with 99%", "shop.availability >= 99% in 30d with 50%", "shop.wrong <= 1%",
-		"db.rpo <= 1h in 1y with 90%", "db.rpo <= 1ms in 1d with 50%", "db.rpo <= 1h", "shop survives site",
+		"shop.availability >= 99% in 30d with 50%", "shop.wrong <= 1%", "db.rpo <= 1h in 1y with 90%",
+		"shop recovers within 1d with 99%", "db.rpo <= 1ms in 1d with 50%", "db.rpo <= 1h", "shop survives site",
 		"shop survives site within 1d with 90%", "shop answers within 1s with 90%", "shop.availability >= 99%",
 		"shop.unavailability <= 1%", "shop.nines >= 2", "shop.time_up >= 99%", "shop.degraded <= 1%",
 		"shop.downtime <= 99h/y", "mail.planned <= 200h/y", "shop.outages <= 200/y", "shop.complete_outages <= 200/y",
@@ -90,7 +90,7 @@ func TestWideMarginIsDecided(t *testing.T) {
 	isRequired := map[model.Measure]bool{}
 	for i, text := range requirements {
 		for why := model.TimeoutShares; why <= model.UnequalErrors; why++ {
-			if i >= modeltest.Cases(4, len(requirements)) && why != model.DetectionTimes {
+			if i >= modeltest.Cases(3, len(requirements)) && why != model.DetectionTimes {
 				continue
 			}
 			a := analyzerOf(t, load.Stdin, design+text)

@@ -6,11 +6,12 @@ import (
 
 	"nines/cmd/internal/judge"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // TestEverydayDesigns checks that the services with an SLO get a steady downtime, and the lead the steadiest.
 func TestEverydayDesigns(t *testing.T) {
-	for _, file := range []string{"clinic.nines", "grocery.nines"} {
+	for _, file := range []string{"clinic.nines", "grocery.nines"}[:modeltest.Cases(1, 2)] {
 		a := analyzerOf(t, designs+file, "")
 		found, err := a.Results(t.Context(), Question{Targets: a.Displayed(), LongRun: true})
 		if err != nil {

@@ -24,7 +24,7 @@ scenario "quick" { fix = 54m }`)
 		Low, High float64
 		Method    model.Method
 	}
-	seeds := modeltest.Sample(3, 10)
+	seeds := modeltest.Sample(modeltest.Cases(2, 3), 10)
 	misses := 0
 	for seed := range seeds {
 		_, stdout, stderr := run("eval", file, "--scenario", "all", "--max-nodes", "2", "--format", "json",

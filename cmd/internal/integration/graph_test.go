@@ -64,7 +64,7 @@ func checkBoxes(t *testing.T, g *graph.Graph, text string) {
 
 // TestBoxesAreDeclared draws random models with their causes of downtime, both solved and simulated.
 func TestBoxesAreDeclared(t *testing.T) {
-	for seed := range uint64(modeltest.Sample(5, 30)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(2, 5), 30)) {
 		models := generatedModels(seed)
 		text := models[seed%5] // the other generators make large models
 		contexts := []context.Context{t.Context()}

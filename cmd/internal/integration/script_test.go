@@ -28,7 +28,8 @@ var slowScripts = strings.Fields(`
 	diff diff_against diff_placement exact_capacities explain explain-measures fit fit_agreement fixes foreign graph
 	health_check_depth import_gate import_questions import_upgrade improve incidents limits mission one_screen
 	pictures_crowded pictures_lead plot plot_findings ranges recovery_time render replay report saved shard simulate
-	slo_windows summary sweep terraform time use workflows`)
+	slo_windows summary sweep terraform time use workflows
+	gate_recovery lifetimes`)
 
 // TestScripts runs the scripts in testdata/script. In a script, "exits N nines ..." expects the exit code N, and a line
 // that starts with "[long]" runs only with LONG=1. All JSON and JUnit output is validated against its schema.

@@ -82,7 +82,7 @@ func TestEffectsIgnoreWorkers(t *testing.T) {
 	for _, text := range []string{frequentOutages, rareOutages} {
 		var got [2]Effect
 		for i, workers := range []int{1, 5} {
-			e := Engines{Workers: workers, ceiling: limit{events: 100_000}}
+			e := Engines{Workers: workers, ceiling: limit{events: int64(modeltest.Cases(30_000, 100_000))}}
 			sys := load(t, text)
 			found, err := e.Evaluate(WithoutSolver(t.Context()), sys, Question{Targets: []string{"s"}, LongRun: true})
 			if err != nil {

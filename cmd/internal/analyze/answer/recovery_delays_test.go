@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 const checked = "health check every 30s timeout 4s fall 2 rise 5"
@@ -46,7 +47,9 @@ func TestRecoveriesFollowRespond(t *testing.T) {
 		service := "\nservice s { runs pod x 3 " + c.settings + " }"
 		for _, isWhole := range []bool{false, true} {
 			text := "component pod { " + c.fault + " }" + service
+			limits := []float64{41, 14.5, 170, 195}
 			if isWhole {
+				limits = []float64{170, 14.5, 41, 195}
 				text = "domain node { " + c.fault + " }\ncomponent pod in node { never fails }" + service
 			}
 			p := &load(t, text).Parts[0]
@@ -67,7 +70,7 @@ func TestRecoveriesFollowRespond(t *testing.T) {
 					outages = append(outages, outage)
 				}
 			}
-			for _, limit := range []float64{14.5, 41, 170, 195} {
+			for _, limit := range limits[:modeltest.Cases(1, len(limits))] {
 				inTime := 0.0
 				for _, outage := range outages {
 					if outage <= limit {

@@ -10,24 +10,26 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/graph"
+	"nines/model/modeltest"
 )
 
 func TestLimitsOfRanges(t *testing.T) {
-	for requirements, want := range map[string]string{
-		"require job.mttf >= 2d  require job.mttf >= 30d":  "misses the requirement throughout",
-		"require job.mttf >= 12d  require job.mttf >= 30d": "misses the requirement throughout",
-		"require job.mttf >= 2d  require job.mttf >= 12d":  "decide whether",
-		"require job.mttf >= l * 1.5":                      "",
-		"require job.availability >= goal":                 "",
-	} {
-		requirements = strings.ReplaceAll(requirements, "  ", "\n")
+	cases := []struct{ requirements, want string }{
+		{"require job.mttf >= 12d  require job.mttf >= 30d", "misses the requirement throughout"},
+		{"require job.mttf >= 2d  require job.mttf >= 12d", "decide whether"},
+		{"require job.mttf >= l * 1.5", ""},
+		{"require job.mttf >= 2d  require job.mttf >= 30d", "misses the requirement throughout"},
+		{"require job.availability >= goal", ""},
+	}
+	for _, c := range cases[:modeltest.Cases(3, len(cases))] {
+		requirements := strings.ReplaceAll(c.requirements, "  ", "\n")
 		g := newPlotted(t, `param l = 10d (5d to 20d)
 			param goal = 99.99% (99.9% to 99.999%)
 			component net { fails every l repair 1m }
 			service job { needs net }
 			`+requirements).draw("ranges").(*chart.Table)
 		hasVerdict := strings.Contains(g.Finding, "requirement") || strings.Contains(g.Finding, "SLO")
-		if !strings.Contains(g.Finding, want) || hasVerdict != (want != "") || (g.Rows[0].Limit > 0) != hasVerdict {
+		if !strings.Contains(g.Finding, c.want) || hasVerdict != (c.want != "") || (g.Rows[0].Limit > 0) != hasVerdict {
 			t.Errorf("%s: %q with a line at %g", requirements, g.Finding, g.Rows[0].Limit)
 		}
 	}
