@@ -1,6 +1,7 @@
 package integration_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -14,7 +15,10 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"nines/cmd/internal/cli"
+	"nines/cmd/internal/output/report/checks"
 	"nines/dsl"
+	"nines/model"
 	"nines/model/modeltest"
 )
 
@@ -230,4 +234,37 @@ func TestCodeReference(t *testing.T) {
 	title, body, _ := strings.Cut(read(t, repo+"/dsl/codes.md"), "\n")
 	introduction, _, _ := strings.Cut(body, "\n## ")
 	compare(t, page, read(t, page), title+"\n\n"+notice+"\n"+introduction+indexOfCodes())
+}
+
+// TestSARIFDescriptionsFit checks every code against the limit of GitHub code scanning.
+func TestSARIFDescriptionsFit(t *testing.T) {
+	var c checks.Check
+	for _, rule := range cli.DiagnosticRules() {
+		c.Diagnostics = append(c.Diagnostics, model.Diagnostic{Code: rule.ID, Summary: rule.ID, Severity: model.Warning})
+	}
+	var log struct {
+		Runs []struct {
+			Tool struct {
+				Driver struct {
+					Rules []struct {
+						ID                    string
+						FullDescription, Help struct{ Text string }
+					}
+				}
+			}
+		}
+	}
+	if err := json.Unmarshal([]byte(checks.New([]checks.Check{c}, cli.DiagnosticRules()).SARIF()), &log); err != nil {
+		t.Fatal(err)
+	}
+	rules := log.Runs[0].Tool.Driver.Rules
+	if len(rules) != len(c.Diagnostics) {
+		t.Fatalf("got %d rules, want %d", len(rules), len(c.Diagnostics))
+	}
+	for _, r := range rules {
+		text := r.FullDescription.Text
+		if text == "" || utf8.RuneCountInString(text) > 1024 || !strings.HasPrefix(r.Help.Text, text) {
+			t.Errorf("%s: got %q", r.ID, text)
+		}
+	}
 }

@@ -304,3 +304,22 @@ func TestPatience(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// TestOptionsNeedSupport checks that the server announces options only to a client that has asked for them.
+func TestOptionsNeedSupport(t *testing.T) {
+	for capabilities, want := range map[string]string{
+		`{}`:                                    "true true",
+		`{"rename": {"prepareSupport": false}}`: "true true",
+		`{"rename": {"prepareSupport": true}}`:  "map[prepareProvider:true] true",
+		`{"codeAction": {"codeActionLiteralSupport": {}}}`: "true map[codeActionKinds:[quickfix]]",
+	} {
+		result, err := new(server).initialize([]byte(`{"capabilities": {"textDocument": ` + capabilities + `}}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		announced := result.(object)["capabilities"].(object)
+		if got := fmt.Sprintf("%v %v", announced["renameProvider"], announced["codeActionProvider"]); got != want {
+			t.Errorf("%s: got %s, want %s", capabilities, got, want)
+		}
+	}
+}

@@ -266,6 +266,16 @@ func (s *server) initialize(params json.RawMessage) (any, error) {
 		WorkspaceFolders []struct {
 			URI string `json:"uri"`
 		} `json:"workspaceFolders"`
+		Capabilities struct {
+			TextDocument struct {
+				Rename struct {
+					PrepareSupport bool `json:"prepareSupport"`
+				} `json:"rename"`
+				CodeAction struct {
+					Literals any `json:"codeActionLiteralSupport"`
+				} `json:"codeAction"`
+			} `json:"textDocument"`
+		} `json:"capabilities"`
 	}
 	if err := json.Unmarshal(params, &client); err != nil {
 		return nil, errorf(badParams, "%v", err)
@@ -277,6 +287,14 @@ func (s *server) initialize(params json.RawMessage) (any, error) {
 	if s.folders == nil && client.RootURI != "" {
 		s.folders = []string{pathOf(client.RootURI)}
 	}
+	// The protocol allows these options only for a client that has asked for them.
+	var rename, codeAction any = true, true
+	if client.Capabilities.TextDocument.Rename.PrepareSupport {
+		rename = object{"prepareProvider": true}
+	}
+	if client.Capabilities.TextDocument.CodeAction.Literals != nil {
+		codeAction = object{"codeActionKinds": []string{"quickfix"}}
+	}
 	const syncWholeText = 1 // the protocol's TextDocumentSyncKind with which each change sends the whole text
 	return object{
 		"serverInfo": object{"name": "nines"},
@@ -286,10 +304,10 @@ func (s *server) initialize(params json.RawMessage) (any, error) {
 			"completionProvider":         object{"triggerCharacters": []string{".", " "}},
 			"definitionProvider":         true,
 			"referencesProvider":         true,
-			"renameProvider":             object{"prepareProvider": true},
+			"renameProvider":             rename,
 			"documentSymbolProvider":     true,
 			"documentFormattingProvider": true,
-			"codeActionProvider":         object{"codeActionKinds": []string{"quickfix"}},
+			"codeActionProvider":         codeAction,
 		},
 	}, nil
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"slices"
 	"strings"
+	"unicode"
 
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/safe"
@@ -61,7 +62,15 @@ func (c *Checks) JUnit() string {
 	if err != nil {
 		panic(err) // these types can always be encoded
 	}
-	return xml.Header + string(text) + "\n"
+	return xml.Header + strings.Map(xmlCharacter, string(text)) + "\n"
+}
+
+// xmlCharacter replaces a character that XML 1.0 forbids (section 2.2). Package xml does not do that in CDATA.
+func xmlCharacter(r rune) rune {
+	if r < ' ' && r != '\t' && r != '\n' && r != '\r' || r == 0xFFFE || r == 0xFFFF {
+		return unicode.ReplacementChar
+	}
+	return r
 }
 
 // junitSuite returns the test suite for one model. It has a test case for each requirement, and one for each error in

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"nines/model"
 )
 
 // TestJUnit writes checks as JUnit XML, with and without strict mode. The XML must follow the schema, and its totals
@@ -46,6 +48,18 @@ func TestJUnit(t *testing.T) {
 			t.Errorf("strict %v: %d tests, %d failures, %d errors; it says %d, %d, %d",
 				strict, tests, failures, errors, suites.Tests, suites.Failures, suites.Errors)
 		}
+	}
+}
+
+func TestJUnitHasOnlyXMLCharacters(t *testing.T) {
+	var c Check
+	c.Diagnostics = []model.Diagnostic{{Summary: "a\uffffb\ufffec", Code: "E001"}}
+	var suites junitSuites
+	if err := xml.Unmarshal([]byte(New([]Check{c}, nil).JUnit()), &suites); err != nil {
+		t.Fatal(err)
+	}
+	if got := suites.Suites[0].Cases[0].Error.Text; !strings.HasPrefix(got, "a\ufffdb\ufffdc") {
+		t.Errorf("got %q", got)
 	}
 }
 

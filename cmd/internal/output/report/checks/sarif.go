@@ -4,6 +4,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"nines/cmd/internal/output/report"
 	"nines/model"
@@ -19,7 +20,7 @@ func (c *Checks) SARIF() string {
 			rules = append(rules, sarifRule{
 				ID:    r.ID,
 				Short: sarifText{Text: sarifString(r.Title)},
-				Full:  sarifText{Text: sarifString(r.Text)},
+				Full:  sarifText{Text: sarifDescription(r.Text)},
 				Help:  sarifText{Text: sarifString(r.Text), Markdown: sarifString(r.Text)},
 			})
 		}
@@ -51,6 +52,22 @@ const gitHubFingerprint = "primaryLocationLineHash"
 // sarifString doubles the braces in a message, because SARIF uses single ones for placeholders (section 3.11.5).
 func sarifString(text string) string {
 	return strings.NewReplacer("{", "{{", "}", "}}").Replace(text)
+}
+
+// maxDescription is the number of characters that GitHub code scanning accepts in the description of a rule.
+const maxDescription = 1024
+
+// sarifDescription returns as many whole paragraphs of the text of a rule as GitHub accepts. The rule's help has them all.
+func sarifDescription(text string) string {
+	text = sarifString(text)
+	for utf8.RuneCountInString(text) > maxDescription {
+		end := strings.LastIndex(text, "\n\n")
+		if end < 0 {
+			end = max(strings.LastIndex(text, " "), 0)
+		}
+		text = text[:end]
+	}
+	return text
 }
 
 // sarifLocations returns a list with the SARIF location of pos, or nil if pos is not in a file.
