@@ -2,6 +2,7 @@ package analyze
 
 import (
 	"context"
+	"slices"
 
 	"nines/cmd/internal/judge"
 	"nines/dsl"
@@ -20,6 +21,53 @@ const (
 	// is four times the largest change that was seen.
 	maxNeighborShare = 0.02
 )
+
+// keepsDesign reports whether two versions of a target differ only by the other users of their failure domains. A neighbor
+// that shares more than that, such as a repair crew or a capacity, has a real effect.
+func keepsDesign(was, is statements, p judge.Pair) bool {
+	before, after := judge.Scope{System: was.System, Target: p.Before}, judge.Scope{System: is.System, Target: p.After}
+	return judge.SharesDomainsDifferently(before, after) && sameTexts(was.behind(p.Before), is.behind(p.After)) &&
+		printWithoutDelays(before) == printWithoutDelays(after)
+}
+
+// printWithoutDelays returns the fingerprint that a target has if its failure domains are as they were declared.
+func printWithoutDelays(s judge.Scope) model.Fingerprint {
+	sys := *s.System
+	sys.Parts = slices.Clone(sys.Parts)
+	for i := range sys.Parts {
+		p := &sys.Parts[i]
+		p.Observer = 0
+		if p.Kind == model.Domain && p.Static == nil {
+			p.Modes = p.DeclaredModes()
+			p.Automaton = model.NewAutomaton(p.Modes)
+			p.Declared = nil
+			p.Health = nil
+			p.Watches = nil
+			p.Returns = nil
+		}
+	}
+	t := *s.Target
+	t.Approximated = false
+	t.Approximation = 0
+	t.Pessimistic = false
+	t.Error = model.ApproximationError{}
+	return sys.Fingerprint(t)
+}
+
+// isMovedByNeighbor reports whether a requirement of both versions is about a target that keeps its design.
+func (c *VersionComparison) isMovedByNeighbor(r judge.RequirementChange) bool {
+	if r.Before == model.None || r.After == model.None || r.Loosened {
+		return false
+	}
+	q, name := c.Subject(r)
+	p := judge.Pair{Effect: c.Effects[name]}
+	if !p.ByNeighbor || q.Latency != nil { // A fingerprint does not cover the steps of a request.
+		return false
+	}
+	p.Before = &c.Before.System.Targets[c.Before.Verdicts[r.Before].Requirement.Target]
+	p.After = &c.After.System.Targets[q.Target]
+	return p.Keeps(q.Measure)
+}
 
 // differOnlyByNeighbor reports whether other users of a failure domain explain the difference between two values of a
 // requirement. The values may be nil.

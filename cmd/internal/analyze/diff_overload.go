@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
+	"nines/model"
 )
 
 // This file compares the single points of failure of a service that is overloaded while everything is up. Its only
@@ -50,10 +50,10 @@ func (v *Version) outlineAt(ctx context.Context, name string, share float64) *ju
 			n.Loads[k].Demand *= share
 		}
 	}
-	q := answer.ExplainQuestion{Question: Question{Targets: []string{name}}, Cuts: maxComparedCuts, Order: 1, CutsOnly: true}
-	outlines, err := v.engines().Outline(ctx, &sys, q)
-	if err != nil || slices.ContainsFunc(outlines, gaveUpOnCuts) {
+	outline := v.outline(ctx, &sys, name)
+	if outline == nil {
 		return nil
 	}
-	return &judge.Version{System: &sys, Explanations: outlines}
+	singles := func(string) []model.Single { return outline.Singles }
+	return &judge.Version{System: &sys, Explanations: []model.Explanation{*outline}, Outline: singles}
 }

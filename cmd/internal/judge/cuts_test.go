@@ -10,75 +10,90 @@ import (
 	"nines/model"
 )
 
-// parsePoint reads "CAUSE NAME FLAG...". A flag may also name a member.
-func parsePoint(text string) point {
+// parseStake reads "CAUSE NAME FLAG...". A flag may also name a member.
+func parseStake(text string) *stake {
 	words := strings.Fields(text)
-	p := point{cause: words[0], name: words[1], declared: declaredName(words[1]), members: words[2:]}
+	p := &stake{was: 1, is: 1}
+	p.point = point{cause: words[0], name: words[1], array: model.Unindexed(words[1]), declared: declaredName(words[1])}
+	p.members = words[2:]
 	if group, _, found := strings.Cut(p.name, "."); found && p.isPart() {
 		p.group = group
 	}
 	p.isPause = slices.Contains(words, "pause")
 	p.isUnique = slices.Contains(words, "unique")
-	p.isGone = slices.Contains(words, "gone")
-	p.isEased = slices.Contains(words, "eased") || p.isGone
-	p.isShared = slices.Contains(words, "shared")
-	p.isGrown = slices.Contains(words, "grown")
+	if slices.Contains(words, "gone") {
+		p.is = 0
+	} else if slices.Contains(words, "eased") {
+		p.is = 0.5
+	}
 	if slices.Contains(words, "waits") {
 		p.waitsFor = []string{p.declared}
 	}
 	return p
 }
 
-func TestContinues(t *testing.T) {
+func TestRelations(t *testing.T) {
 	for _, test := range []struct {
 		old, new string
-		want     bool
+		want     relation
 	}{
-		{"component db", "component tax unique", false},
-		{"component db unique gone", "component tax unique", false},
-		{"component db", "component db pause", true},
-		{"component db pause gone", "component db", false},
-		{"itself db gone", "component db unique", false},
-		{"component web.pod[1] pause", "component web.pod[4] pause unique", true},
-		{"component web.pod[1]", "component api.pod[1] unique", false},
-		{"component web.pod[1] gone", "component api.pod[1]", false},
-		{"component db gone", "component shop.db[1] pause unique", true},
-		{"component web.vm[1] unique", "component web.pod[1] unique", true},
-		{"component web.vm[1] unique", "component api.pod[1] unique", false},
-		{"component web.vm[1]", "component web.pod[1] unique", false},
-		{"component web.vm[1] unique", "component web.pod[1]", false},
-		{"domain zone[1]", "domain zone[2]", false},
-		{"domain zone[1] gone", "domain zone[2]", true},
-		{"domain zone[1]", "domain zone[2] pause", true},
-		{"component db", "errors db", true},
-		{"itself web", "deploys web", true},
-		{"deploys web", "itself web", false},
-		{"deploys web[1]", "deploys web[2]", true},
-		{"deploys a.web", "deploys b.web", false},
-		{"takeover db pause", "restore db pause", true},
-		{"takeover db pause", "shock db", false},
-		{"component pg gone", "takeover db pause pg", true},
-		{"component pg", "takeover db pause pg", false},
-		{"component lb gone", "takeover db pause pg", false},
-		{"component web.pod[1] gone", "itself web", true},
-		{"component web.pod[1] eased", "itself web", false},
-		{"component pg eased", "takeover db pause pg", true},
-		{"component db eased", "component shop.db[1] unique", false},
-		{"domain zone[1] eased", "domain zone[2]", false},
-		{"domain zone[1] eased shared", "domain zone[2]", true},
-		{"domain zone[1] gone grown", "domain zone[2]", false},
-		{"deploys a.web eased", "deploys b.web", false},
-		{"deploys a.web gone", "deploys b.web", true},
-		{"domain zone[1] gone", "partition zone[1]", false},
-		{"partition zone[1]", "partition zone[2]", false},
-		{"partition zone[1] gone", "partition zone[2]", true},
-		{"link zone[1]-zone[2]", "link zone[2]-zone[3]", false},
-		{"takeover db pause gone pg", "takeover shop.pg[1] pause waits", true},
-		{"takeover db pause gone pg", "component shop.pg[1] pause unique waits", true},
-		{"takeover db pause gone pg", "takeover shop.kv[1] pause waits", false},
-		{"takeover db pause pg", "takeover shop.pg[1] pause waits", false},
+		{"component db", "component tax unique", unrelated},
+		{"component db unique gone", "component tax unique", unrelated},
+		{"component db", "component db pause", same},
+		{"component db pause gone", "component db", unrelated},
+		{"itself db gone", "component db unique", unrelated},
+		{"component web.pod[1] pause", "component web.pod[4] pause unique", replaces},
+		{"component web.pod[1]", "component api.pod[1] unique", unrelated},
+		{"component web.pod[1] gone", "component api.pod[1]", unrelated},
+		{"component db gone", "component shop.db[1] pause unique waits", failsOver},
+		{"component web.vm[1] unique gone", "component web.pod[1] unique", replaces},
+		{"component web.vm[1] unique gone", "component web.pod[1] pause unique waits", replaces},
+		{"component web.vm[1] unique gone", "component api.pod[1] unique", unrelated},
+		{"component web.vm[1] gone", "component web.pod[1] unique", unrelated},
+		{"component web.vm[1] unique gone", "component web.pod[1]", unrelated},
+		{"domain zone[1]", "domain zone[2]", unrelated},
+		{"domain zone[1] gone", "domain zone[2]", moves},
+		{"domain zone[1] eased", "domain zone[2]", moves},
+		{"domain zone[1]", "domain zone[2] pause", replaces},
+		{"component db", "errors db", replaces},
+		{"itself web", "deploys web", replaces},
+		{"deploys web", "itself web", unrelated},
+		{"deploys web gone", "deploys web", same},
+		{"deploys web", "deploys web", replaces},
+		{"deploys web[1]", "deploys web[2]", replaces},
+		{"deploys a.web", "deploys b.web", unrelated},
+		{"deploys a.web gone", "deploys b.web", replaces},
+		{"takeover db pause", "restore db pause", same},
+		{"takeover db pause", "shock db", unrelated},
+		{"component pg gone", "takeover db pause waits pg", failsOver},
+		{"component pg eased", "takeover db pause waits pg", failsOver},
+		{"component pg", "takeover db pause waits pg", unrelated},
+		{"component lb gone", "takeover db pause waits pg", unrelated},
+		{"component web.pod[1] gone", "itself web", replaces},
+		{"component web.pod[1] eased", "itself web", moves},
+		{"component db eased", "component shop.db[1] unique", moves},
+		{"domain zone[1] gone", "partition zone[1]", unrelated},
+		{"partition zone[1]", "partition zone[2]", unrelated},
+		{"partition zone[1] gone", "partition zone[2]", moves},
+		{"link zone[1]-zone[2]", "link zone[2]-zone[3]", unrelated},
+		{"takeover db pause gone pg", "takeover shop.pg[1] pause waits", moves},
+		{"takeover db pause gone pg", "component shop.pg[1] pause unique waits", moves},
+		{"takeover db pause gone pg", "takeover shop.kv[1] pause waits", unrelated},
+		{"takeover db pause pg", "takeover shop.pg[1] pause waits", unrelated},
 	} {
-		if parsePoint(test.new).continues(parsePoint(test.old)) != test.want {
+		if got := parseStake(test.new).relationTo(parseStake(test.old)); got != test.want {
+			t.Errorf("%+v: got %v", test, got)
+		}
+	}
+}
+
+func TestUnknownPriceNeverPays(t *testing.T) {
+	f := family{{point: point{key: "old"}, was: 1}, {point: point{key: "new"}, is: 1}}
+	for _, test := range []struct {
+		old, new float64
+		want     bool
+	}{{2, 1, true}, {1, 1, true}, {1, 1.01, false}, {math.NaN(), 1, false}, {1, math.NaN(), false}} {
+		if f.isPaid(priceList{"old": test.old}, priceList{"new": test.new}) != test.want {
 			t.Errorf("%+v", test)
 		}
 	}

@@ -12,8 +12,9 @@ import (
 
 // A RequirementChange follows one requirement from the old version of a model to the new one.
 type RequirementChange struct {
-	Before int // an index of the old version's verdicts, or model.None if the requirement is new
-	After  int // an index of the new version's verdicts, or model.None if the requirement was removed
+	Before     int  // an index of the old version's verdicts, or model.None if the requirement is new
+	After      int  // an index of the new version's verdicts, or model.None if the requirement was removed
+	ByNeighbor bool // the verdicts can differ only as Effect.ByNeighbor says
 
 	// Kept is a removed requirement, compiled with the new version, and IfKept is the verdict on it. They are nil if
 	// it does not compile, for example because its service is gone.

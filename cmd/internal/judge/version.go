@@ -15,6 +15,9 @@ type Version struct {
 	SimulatedMTTF map[string]model.Value // by main service; replaces a missing or imprecise MTTF in Results
 	Explanations  []model.Explanation    // with the minimal cut sets
 	Outlined      []string               // the targets whose cut sets were sought; Explanations may lack some
+
+	// Outline returns the single points of failure of a target with their rough probabilities. It may be nil.
+	Outline func(target string) []model.Single
 }
 
 // Result returns the result of the named target, or nil if there is none.

@@ -74,7 +74,7 @@ func (c Condition) compare(changes *judge.Changes, p judge.Pair) Reason {
 	before, wasOpen := changes.Before.ValueOf(p.Before.Name, m)
 	after, isOpen := changes.After.ValueOf(p.After.Name, m)
 	switch {
-	case p.Unchanged && !judge.IsMoney(m), changes.Before.LacksInputsOf(m) && changes.After.LacksInputsOf(m):
+	case p.Keeps(m), changes.Before.LacksInputsOf(m) && changes.After.LacksInputsOf(m):
 		return False
 	case before == nil && after == nil:
 		// A missing measure may have changed without showing in the results. Only a headline service gets a simulation

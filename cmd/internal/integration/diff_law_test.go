@@ -1,0 +1,231 @@
+package integration_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/model/modeltest"
+)
+
+// This file tests a law of the gate: its outcome depends on what a change does to the design, and on nothing else.
+
+// A form is one way to write a piece of a design: a clause of a service, and the declarations that it needs.
+type form struct{ clause, declarations string }
+
+// A twoForms holds the forms of a piece before and after an edit.
+type twoForms struct {
+	name     string
+	old, new form
+}
+
+func inAPI(clauses, declarations string) form {
+	return form{clause: "needs api", declarations: declarations + "\nservice api { " + clauses + " }"}
+}
+
+// harmfulEdits returns edits that add a single point of failure. By rate times duration, each old form has less than 130
+// minutes of downtime per year, and each new one more than 330.
+func harmfulEdits(r *rand.Rand) []twoForms {
+	days, minutes := 20+r.IntN(11), 45+r.IntN(46)
+	component := func(names string, repair int) string {
+		return fmt.Sprintf("component %s { fails every %dd repair %dm }\n", names, days, repair)
+	}
+	vm, quick, box := component("vm", minutes), component("vm", 1), component("box", minutes)
+	const (
+		sound = "component vm { fails every 5y repair 5m }\n"
+		shard = "component vm { fails every 73d repair 6m }\n"
+		own   = "fails every 5y repair 5m"
+	)
+	rack := fmt.Sprintf("domain rack[3] { fails every %dd repair %dm }", days, minutes)
+	standby := func(name, member, failover string) form {
+		group := fmt.Sprintf("standby %s { %s x 3 switch %s }", name, member, failover)
+		return form{clause: "needs " + name, declarations: component(member, 480) + group}
+	}
+	return []twoForms{
+		{"only server swapped", inAPI("runs vm x 1", quick), inAPI("runs box x 1", box)},
+		{"more servers needed", form{"needs all of vm x 2", shard}, form{"needs all of vm x 20", shard}},
+		{"bad deploys", inAPI(own, ""), inAPI(own+" deploys 10/w bad 5% detect 10m rollback 10m", "")},
+		{"maintenance", inAPI(own, ""), inAPI(own+" maintenance every 1mo for 1h", "")},
+		{"dependency added", form{}, form{"needs vm", vm}},
+		{"optional needed", form{"optional vm", vm}, form{"needs vm", vm}},
+		{"one replica left", inAPI("runs vm x 3", vm), inAPI("runs vm x 1", vm)},
+		{"one rack", inAPI("runs vm x 3 in rack", sound+rack), inAPI("runs vm x 3 in rack[1]", sound+rack)},
+		{"more requests", form{"needs vm hits 5%", vm}, form{"needs vm", vm}},
+		{"component swapped", form{"needs vm", quick}, form{"needs box", box}},
+		{"swapped for three", form{"needs vm", quick}, inAPI("needs a, b, c", component("a, b, c", minutes))},
+		{"standby swapped", standby("db", "vm", "30s"), standby("ledger", "box", fmt.Sprint(minutes, "m"))},
+		{"standby dropped", standby("db", "vm", "30s"), form{"needs vm", component("vm", 480)}},
+		{"tolerance lost", form{"needs vm tolerates 12h", vm}, form{"needs box", component("box", minutes-5)}},
+		{"recovery gained", form{"needs vm", component("vm", 2)}, form{"needs box recovers in 1h", component("box", 1)}},
+	}
+}
+
+// harmlessEdits returns other ways to write a design, and replicas that add no downtime.
+func harmlessEdits(r *rand.Rand) []twoForms {
+	failure := fmt.Sprintf(" { fails every %dd repair %dm }\n", 60+r.IntN(140), 2+r.IntN(8))
+	vm, box := "component vm"+failure, "component box"+failure
+	one := form{"needs vm", vm}
+	const hall = "domain hall[3] { fails every 20y repair 1h }"
+	return []twoForms{
+		{"own service", one, inAPI("needs vm", vm)},
+		{"only server", one, inAPI("runs box x 1", box)},
+		{"title", one, form{"needs vm", `component vm "Server"` + failure}},
+		{"equal hall", form{"needs vm in hall[1]", vm + hall}, form{"needs vm in hall[2]", vm + hall}},
+		{"cells", one, form{"needs mix(vm x 4)", vm}},
+		{"larger pool", inAPI("runs vm x 3"+podCheck, vm), inAPI(fmt.Sprint("runs vm x ", 4+r.IntN(5), podCheck), vm)},
+	}
+}
+
+// A setting is the design around a piece.
+type setting struct{ lb, lbRepair, clauses, declarations string }
+
+func (s setting) around(piece form, slo string) string {
+	return fmt.Sprintf("domain zone[3] { fails every 6y repair 1h }\ncomponent pod { fails every 30d repair 2m }\n"+
+		"component %s { fails every 1y repair %s }\n%s\n%s\nservice shop {\nruns pod x 3 in zone\nneeds %[1]s\n%[5]s\n%s\n}\n%s\n",
+		s.lb, s.lbRepair, s.declarations, piece.declarations, s.clauses, piece.clause, slo)
+}
+
+// distractions returns the settings of both versions, with an edit that must not change the outcome of a condition.
+func distractions(condition string) [][2]setting {
+	plain := setting{lb: "lb", lbRepair: "10m"}
+	with := func(clauses, declarations string) setting {
+		return setting{lb: "lb", lbRepair: "10m", clauses: clauses, declarations: declarations}
+	}
+	all := [][2]setting{
+		{plain, plain},
+		{plain, with("", "service batch { runs pod x 2 in zone health check every 60s fall 5 }")},
+		{plain, {lb: "edge", lbRepair: "10m"}},
+		{with("hours mon-fri 08:00-18:00", ""), with("hours mon-fri 09:00-17:00", "")},
+	}
+	if condition == single {
+		slow := setting{lb: "lb", lbRepair: "3d"}
+		simulated := with("needs tape recovers in 2m, log tolerates 1m recovers in 1m",
+			"component tape, log { fails every 2y repair 4m }")
+		all = append(all, [][2]setting{{plain, slow}, {slow, plain}, {simulated, simulated}, {plain, plain}}...)
+	}
+	return all
+}
+
+// gateCode returns the exit code of diff for one condition. The test must be in a folder of its own.
+func gateCode(t *testing.T, old, changed, condition string) int {
+	t.Helper()
+	for file, text := range map[string]string{"old.nines": old, "new.nines": changed} {
+		if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	code, _, _ := run("diff", "old.nines", "new.nines", "--fail-if", condition)
+	return code
+}
+
+// TestGateJudgesOnlyTheDesign rejects each harmful edit, and passes its reversal and each harmless one.
+func TestGateJudgesOnlyTheDesign(t *testing.T) {
+	t.Chdir(t.TempDir())
+	slos := map[string]string{breaks: "slo shop 99.96%", worsens: "slo shop 99.9999%"} // 210 minutes; out of reach
+	for seed := range modeltest.Sample(1, 10) {
+		r := rand.New(rand.NewPCG(uint64(seed), 7))
+		expect := func(name string, old, changed form, codes ...int) {
+			for _, condition := range []string{single, pick(r, "availability drops 10m/y", breaks, worsens)}[:modeltest.Cases(1, 2)] {
+				choices := distractions(condition)
+				settings := choices[r.IntN(modeltest.Cases(2, len(choices)))]
+				was, is := settings[0].around(old, slos[condition]), settings[1].around(changed, slos[condition])
+				if code := gateCode(t, was, is, condition); !slices.Contains(codes, code) {
+					t.Errorf("%s, %s: exit code %d, want %v\nold:\n%s\nnew:\n%s", name, condition, code, codes, was, is)
+				}
+			}
+		}
+		harmful, harmless := harmfulEdits(r), harmlessEdits(r)
+		for _, e := range harmful[:modeltest.Cases(3, len(harmful))] {
+			expect(e.name, e.old, e.new, 1, 3)
+			expect(e.name+", undone", e.new, e.old, 0)
+		}
+		for _, e := range harmless[:modeltest.Cases(1, len(harmless))] {
+			expect(e.name, e.old, e.new, 0)
+		}
+	}
+}
+
+// TestSwapsArePricedInEveryModel swaps a dependency for a worse one and back, where the solver has no probabilities.
+func TestSwapsArePricedInEveryModel(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	t.Chdir(t.TempDir())
+	const worn = "{ fails every weibull(shape 2, scale 120d) repair lognormal(median 30m, p99 4h) }\n"
+	edits := append(harmfulEdits(rand.New(rand.NewPCG(1, 1)))[9:], []twoForms{
+		{
+			"aging standby",
+			form{"needs db", "component pg " + worn + "standby db { pg x 2 cold switch 30s }"},
+			form{"needs ledger", "component my " + worn + "standby ledger { my x 2 cold switch 1h }"},
+		},
+		{
+			"office hours",
+			form{"needs vm", "component vm { fails every 30d repair 10m }"},
+			form{"needs box", "component box { fails every 40d repair 10m during mon-fri 09:00-17:00 }"},
+		},
+		{
+			"no repair",
+			form{"needs vm", "component vm { fails every 100y }"},
+			form{"needs box", "component box { fails every 1y }"},
+		},
+	}...)
+	simulated := distractions(single)[6][0]
+	for _, e := range edits {
+		better, worse := simulated.around(e.old, ""), simulated.around(e.new, "")
+		expectCondition(t, better, worse, single, true)
+		expectCondition(t, worse, better, single, false)
+	}
+}
+
+// TestFailoverMayReplaceOutage allows one failover in place of a whole outage, however slow it is.
+func TestFailoverMayReplaceOutage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const (
+		alone = postgres + "service shop { needs pg }"
+		slow  = postgres + "standby db { pg x 2 switch 3h }\n"
+	)
+	expectCondition(t, alone, slow+plainShop, single, false)
+	expectCondition(t, alone, slow+"standby queue { pg x 2 switch 3h }\nservice shop { needs db, queue }", single, true)
+}
+
+// TestRoughProbabilitiesStayHidden checks that a single point of a simulated model has no probability in any output.
+func TestRoughProbabilitiesStayHidden(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	t.Chdir(t.TempDir())
+	simulated := distractions(single)[6][0]
+	swap := harmfulEdits(rand.New(rand.NewPCG(1, 1)))[9]
+	gateCode(t, simulated.around(swap.old, ""), simulated.around(swap.new, ""), single)
+	for format, hidden := range map[string]string{"text": "unavailable for", "json": `"probability": 0`} {
+		_, stdout, _ := run("diff", "old.nines", "new.nines", "--format", format)
+		if !strings.Contains(stdout, "box") || strings.Contains(stdout, hidden) {
+			t.Errorf("got:\n%s", stdout)
+		}
+	}
+}
+
+// TestNeighborTripsNoCondition adds a service that shares only zones with the shop, and then one that shares its crew.
+func TestNeighborTripsNoCondition(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const alone = "domain zone[3] { fails every 1y repair 1h }\n" +
+		"component pod { fails every 30d repair 2m costs 0/mo }\n" +
+		"service shop { runs pod x 3 in zone health check every 10s fall 2 downtime costs 9/h }\n"
+	conditions := []string{"outages rises", "availability drops", "mttf drops", "mean_outage worsens", "total_cost rises", single}
+	for _, check := range []string{"", "health check every 60s fall 5"}[:modeltest.Cases(1, 2)] {
+		batch := "service batch { runs pod x 2 in zone " + check + " }"
+		for _, condition := range conditions[:modeltest.Cases(1, len(conditions))] {
+			expectCondition(t, alone, alone+batch, condition, false)
+		}
+		if modeltest.Long() {
+			expectCondition(t, alone, strings.Replace(alone+batch, "30d", "29.9d", 1), "outages rises", true)
+		}
+	}
+	if modeltest.Long() {
+		const limit = "require shop.outages <= 39.493269/y\n"
+		expectCondition(t, alone+limit, alone+limit+"service batch { runs pod x 2 in zone }", breaks, false)
+		const lone = "domain zone { fails every 1y repair 1h }\ncrew ops { size 1 }\ncomponent db { fails every 30d repair 1h crew ops }\n" +
+			"component pod in zone { never fails }\nservice shop { runs pod x 2" + podCheck + " needs db }\n"
+		const busy = "component job { fails every 30d repair 1h crew ops }\nservice batch { runs pod x 2 needs job }"
+		expectCondition(t, lone, lone+busy, "availability drops", true)
+	}
+}
