@@ -52,9 +52,22 @@ only_models() {
 	grep '[^/]\.nines$' | grep -vE '(^|/)\.[#_][^/]*$'
 }
 
-# listed prints the files in $FILES. Only nines knows which other files a model reads, so all models are compared.
+# listed prints the files in $FILES.
 listed() {
 	git ls-files --cached --others --exclude-standard -- "${paths[@]}"
+}
+
+# affected prints the models in $FILES that are edited or may read a changed file. Only nines knows which files a model
+# reads. If it cannot tell, as a release up to 1.4 cannot, all models count.
+affected() {
+	local model
+	listed | only_models >"$work/models" || return 0
+	{
+		tr '\n' '\0' <"$work/models" | xargs -0 nines diff --against before --name-only -- &&
+			git diff --name-only --no-renames --relative before && git ls-files --others --exclude-standard
+	} >"$work/affected" 2>/dev/null || cp "$work/models" "$work/affected"
+	while IFS= read -r model; do [ -f "$model" ] || printf '%s\n' "$model"; done <"$work/models" >>"$work/affected"
+	grep -xFf "$work/affected" "$work/models"
 }
 
 # name_unlisted warns about the submodules and linked folders in $FILES that have models, because git does not list those.
@@ -232,7 +245,7 @@ while IFS= read -r model <&3; do
 	cat "$work/why" >&2
 	models+=("$model")
 	[ $code -ne 0 ] || code=$status
-done 3< <(listed | only_models)
+done 3< <(affected)
 gone=$(deleted)
 if [ ${#models[@]} -eq 0 ]; then
 	[ -n "$gone" ] || echo "This pull request does not change any model." | tee "$work/changes.md"

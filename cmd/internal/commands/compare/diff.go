@@ -25,9 +25,10 @@ type diffFlags struct {
 	cli.ModelFlags
 	cli.OutputsFlags
 	cli.DecideFlags
-	against string     // the git revision to compare with, or ""
-	failIf  conditions // the values of --fail-if
-	all     bool       // --all: show the full comparison
+	against  string     // the git revision to compare with, or ""
+	failIf   conditions // the values of --fail-if
+	all      bool       // --all: show the full comparison
+	nameOnly bool       // --name-only: list the changed models instead
 
 	version analyze.VersionOptions // follows from the other flags
 }
@@ -65,9 +66,13 @@ mission time, "up at" or currency changes the meaning of a measure.`,
   nines diff --against main shop.nines
   nines diff --against main shop.nines --fail-if 'requirement breaks'
   nines diff --against main shop.nines --format markdown -o comment.md
+  nines diff --against main --name-only models
   nines diff old.nines new.nines --fail-if 'availability drops 10m/y'`,
 		Args: func(c *cobra.Command, args []string) error {
 			const hint = "Run `nines diff OLD NEW`, or `nines diff --against REF FILE`."
+			if f.nameOnly {
+				return checkNameOnly(c, args, f)
+			}
 			if f.against != "" {
 				return cli.ExactArguments(1, "one model file with --against", hint)(c, args)
 			}
@@ -81,6 +86,8 @@ mission time, "up at" or currency changes the meaning of a measure.`,
 	flags := c.Flags()
 	flags.StringVar(&f.against, "against", "", "compare FILE with its version in the git revision `REF`")
 	flags.BoolVar(&f.all, "all", false, "show every service, measure, requirement and cut set")
+	flags.BoolVar(&f.nameOnly, "name-only", false,
+		"with --against, only list the models in some files or folders that may have changed")
 	flags.Func("fail-if", "exit with 1 if `CONDITION` is true (repeatable)", f.failIf.Set)
 	f.DecideFlags.Bind(c)
 	f.OutputsFlags.Bind(c, render.Formats(new(diffs.Diff))...)
@@ -94,6 +101,9 @@ mission time, "up at" or currency changes the meaning of a measure.`,
 // comparison to every output. It then returns an error that sets the exit code if a --fail-if condition is true or
 // cannot be decided.
 func diff(p *cli.Program, files []string, f *diffFlags) error {
+	if f.nameOnly {
+		return listChanged(p, files, f)
+	}
 	// Replace outdated names of measures with the current ones.
 	for i := range f.failIf {
 		f.failIf[i].Measure = upgradeMeasureName(p, string(f.failIf[i].Measure))

@@ -27,7 +27,7 @@ type Variant struct {
 // A Model is a compiled model together with its origin.
 type Model struct {
 	Paths     []string          // one file, or the several files of a fault tree
-	Texts     map[string][]byte // the text of each file that has been read, by its name
+	Texts     map[string][]byte // the texts of these files and of those that they use, by name
 	FaultTree bool              // the files describe a static fault tree
 
 	// Source is nil unless the model is in the nines language. Open reads the files that it uses.

@@ -45,6 +45,7 @@ type Files struct {
 	importNotes    map[string][]model.Diagnostic // by file: notes about facts that `nines import` could not find
 	revisions      map[string]*revision          // the git revision of each file that is named REVISION:FILE
 	allowedFolders map[string]string             // for each included model, the folder that it may include from
+	used           map[string]map[string]bool    // by model, the files that it has read, directly or through others
 	inputs         map[string]bool               // the files that were read from the disk or standard input
 	checksums      map[string]checksum           // of the inputs that can be edited
 }
@@ -60,6 +61,7 @@ func NewFiles(stdin io.Reader) *Files {
 		parsed:         map[string]*dsl.Source{},
 		importNotes:    map[string][]model.Diagnostic{},
 		revisions:      map[string]*revision{},
+		used:           map[string]map[string]bool{},
 		inputs:         map[string]bool{},
 		checksums:      map[string]checksum{},
 		allowedFolders: map[string]string{},

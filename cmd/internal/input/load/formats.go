@@ -275,10 +275,18 @@ func (f *Files) decodeNative(ctx context.Context, paths []string, v compiled.Var
 	if source == nil {
 		source = dsl.Parse(file, f.Texts[file])
 		f.parsed[file] = source
+		f.used[file] = map[string]bool{}
 		// An import marks its gaps with comments, such as a service whose dependencies it could not find.
 		f.importNotes[file] = append(draft.Disagreement(file, f.Texts[file]), draft.Unknown(file, f.Texts[file])...)
 	}
-	m := compiled.Model{Source: source, Open: f.OpenUsed}.Compile(ctx, v)
+	open := func(from, name string) (dsl.File, error) {
+		used, err := f.OpenUsed(from, name)
+		if err == nil {
+			f.used[file][used.Name] = true
+		}
+		return used, err
+	}
+	m := compiled.Model{Source: source, Open: open}.Compile(ctx, v)
 	return m.System, append(m.Diagnostics, f.importNotes[file]...)
 }
 

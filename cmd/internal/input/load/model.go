@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"maps"
+	"slices"
 
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
@@ -46,7 +47,7 @@ func (f *Files) Open(ctx context.Context, paths []string, v compiled.Variant) (*
 			return nil, err
 		}
 	}
-	m := &compiled.Model{Paths: paths, Variant: v, Texts: f.Texts, FaultTree: format.FaultTree, Open: f.OpenUsed}
+	m := &compiled.Model{Paths: paths, Variant: v, FaultTree: format.FaultTree, Open: f.OpenUsed}
 	m.System, m.Diagnostics = format.Decode(f, ctx, paths, v)
 	if r := f.revisions[file]; r != nil && r.failed != nil {
 		return nil, r.failed
@@ -54,6 +55,10 @@ func (f *Files) Open(ctx context.Context, paths []string, v compiled.Variant) (*
 		return nil, r.unreadable(r.untracked[0], errUntracked)
 	}
 	m.Source = f.parsed[file]
+	m.Texts = map[string][]byte{}
+	for _, own := range slices.AppendSeq(slices.Clone(paths), maps.Keys(f.used[file])) {
+		m.Texts[own] = f.Texts[own]
+	}
 	if m.System == nil {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -63,6 +68,18 @@ func (f *Files) Open(ctx context.Context, paths []string, v compiled.Variant) (*
 	// Redact hides errors that could quote a private file through a symbolic link.
 	m.Diagnostics = Redact(paths, m.Diagnostics)
 	return m, nil
+}
+
+// Detach gives a model from Open a set of files of its own. Another goroutine may then work on it while f reads more.
+func (f *Files) Detach(m *compiled.Model) {
+	own := NewFiles(nil)
+	for file, text := range m.Texts {
+		own.Texts[file] = text
+		if folder, known := f.allowedFolders[file]; known {
+			own.allowedFolders[file] = folder
+		}
+	}
+	m.Open = own.OpenUsed
 }
 
 // RequireEditable returns an error unless a file that has been read is in the nines language, so that `nines improve`
