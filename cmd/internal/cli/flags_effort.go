@@ -1,6 +1,9 @@
 package cli
 
 import (
+	"cmp"
+	"runtime"
+
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/analyze"
@@ -45,8 +48,17 @@ func (f *DecideFlags) Bind(c *cobra.Command) {
 	flags.Var(&f.confidence, "confidence", "confidence level `P` of simulated verdicts")
 	flags.Var(&f.time, "time", "spend at most `T` on each model (default: a fixed amount of work, a few seconds)")
 	flags.Uint64Var(&f.seed, "seed", 1, "random seed `N` for the simulation")
-	flags.IntVar(&f.workers, "workers", 0, "simulate on `N` cores, which does not change the result (default: all)")
+	flags.IntVar(&f.workers, "workers", 0, "work on `N` cores, which does not change the result (default: all)")
 	f.LimitFlags.Bind(c)
+}
+
+// ModelsAtOnce returns how many models may be decided at the same time. With a limit on time or memory that is 1, because
+// each model would get less of either.
+func (f *DecideFlags) ModelsAtOnce(p *Program) int {
+	if f.time.Seconds > 0 || p.Timeout.Seconds > 0 || p.maxMemory.Bytes > 0 {
+		return 1
+	}
+	return cmp.Or(max(f.workers, 0), runtime.GOMAXPROCS(0))
 }
 
 // ApplyTo sets the solver's limits, the seed and the number of workers of the analyzer from the flags. It returns

@@ -6,17 +6,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/output/excerpt"
-	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/output/render"
 	"nines/cmd/internal/output/report/checks"
 	"nines/cmd/internal/words/failure"
@@ -36,7 +33,7 @@ type checkFlags struct {
 
 	slo sloFiles
 
-	usedFiles func() (map[string]bool, error) // the absolute paths of the files that the checked models use
+	shared *sharedFiles
 
 	shown   map[model.Diagnostic]bool // diagnostics that were printed for an earlier scenario
 	stopped error                     // the timeout or interruption that left some files unchecked, or nil
@@ -118,7 +115,7 @@ func check(p *cli.Program, args []string, f *checkFlags) error {
 		}
 	}
 	f.OneFix = !cli.IncludesJSON(outputs)
-	f.usedFiles = sync.OnceValues(func() (map[string]bool, error) { return p.Files.UsedBy(files) })
+	f.shared = newSharedFiles(p, files)
 	result, err := checkAll(p, files, f)
 	if err != nil {
 		return err
@@ -174,29 +171,9 @@ func (f *checkFlags) outcome(c *checks.Checks) error {
 // checkAll checks every file in every scenario that was asked for. It continues after a model with errors. After a
 // timeout or an interruption it lists the files that it skipped, sets f.stopped, and returns the checks so far.
 func checkAll(p *cli.Program, files []string, f *checkFlags) (*checks.Checks, error) {
-	var checked []checks.Check
-	var skipped []string
-	for _, paths := range load.GroupByModel(files) { // A model is one file, or the several files of a fault tree.
-		mainFile := paths[0]
-		if p.MustStop() {
-			skipped = append(skipped, mainFile)
-			continue
-		}
-		scenarios, err := p.ExpandScenarios(mainFile, f.Scenarios)
-		if err != nil {
-			return nil, err
-		}
-		for _, scenario := range scenarios {
-			check, err := checkScenario(p, paths, scenario, f)
-			if err != nil && p.MustStop() { // The timeout or the interruption cut this check short.
-				skipped = append(skipped, mainFile)
-				break
-			}
-			if err != nil {
-				return nil, err
-			}
-			checked = append(checked, check)
-		}
+	checked, skipped, err := checkInOrder(p, load.GroupByModel(files), f)
+	if err != nil {
+		return nil, err
 	}
 	if skipped != nil {
 		f.stopped = p.Ctx.Err()
@@ -222,42 +199,6 @@ func showSkipped(p *cli.Program, files []string) {
 		help = "Allow more time with a higher `--timeout`."
 	}
 	excerpt.Failure(p.Stderr, problem, help, p.Style(p.Stderr))
-}
-
-// checkScenario loads the model in paths, applies the named scenario, and returns the verdicts on its requirements. It
-// shows the errors and warnings that were not shown before. Errors in the model are part of the result, and are not
-// returned as an error.
-func checkScenario(p *cli.Program, paths []string, scenario string, f *checkFlags) (checks.Check, error) {
-	m, err := p.Files.Open(p.Ctx, paths, f.InScenario(scenario).Variant())
-	if err != nil {
-		return checks.Check{}, err
-	}
-	f.slo.matcher.AddTo(m)
-	if err := f.excuseCatalog(m); err != nil {
-		return checks.Check{}, err
-	}
-	a := &analyze.Analyzer{Model: m, Options: p.AnalysisOptions(&f.ModelFlags)}
-	opts := analyze.CheckOptions{DecideOptions: f.ApplyTo(a), Sure: f.sure.Fraction()}
-	diagnostics, hasErrors := analyze.CheckDiagnostics(m)
-	// A model with errors has no services to select. It still goes to a.Check, which reports the errors.
-	if !hasErrors {
-		a.Targets, err = m.Select(f.Systems)
-		if err != nil {
-			showNewDiagnostics(p, diagnostics, f)
-			return checks.Check{}, err
-		}
-		defer p.ShowEarlyAnswer(a)()
-	}
-	c, err := a.Check(p.Ctx, opts)
-	if err != nil {
-		showNewDiagnostics(p, diagnostics, f)
-		return checks.Check{}, err
-	}
-	showNewDiagnostics(p, c.Diagnostics, f)
-	r := present.Check(m, c)
-	r.Strict = f.strict
-	f.slo.label(&r)
-	return r, nil
 }
 
 // showNewDiagnostics shows the errors and warnings among diagnostics that are not in f.shown. It adds all of the

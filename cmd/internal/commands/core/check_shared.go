@@ -1,0 +1,118 @@
+package core
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"nines/cmd/internal/cli"
+	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/input/load"
+	"nines/model"
+)
+
+// This file revises the warnings about unused declarations in the files that several checked models share.
+
+// unusedCodes are the warnings about a model without results, and about declarations and settings without an effect.
+var unusedCodes = map[string]bool{"W101": true, "W122": true, "W125": true, "W141": true}
+
+// isUnreferenced reports whether d says that nothing refers to a declaration.
+func isUnreferenced(d model.Diagnostic) bool { return d.Code == "W101" || d.Code == "W122" }
+
+// sharedFiles finds out on demand what the checked models need from each other's files.
+type sharedFiles struct {
+	p      *cli.Program
+	models []string
+	used   func() (map[string]bool, error) // the absolute paths of the files that the models use
+
+	files   *load.Files // compiles the models once more, without an effect on their checks
+	readers []reader    // the first of the models
+}
+
+// A reader is a checked model, with the declarations that it reads but does not need.
+type reader struct {
+	model    string
+	files    map[string]bool // by their real paths
+	unneeded map[model.Pos]bool
+}
+
+func newSharedFiles(p *cli.Program, models []string) *sharedFiles {
+	used := func() (map[string]bool, error) { return p.Files.UsedBy(models) }
+	return &sharedFiles{p: p, models: models, used: sync.OnceValues(used), files: load.NewFiles(nil)}
+}
+
+// reviseWarnings removes the warnings about unused declarations from m if it is a catalog: a file without requirements
+// that another checked model uses. Otherwise it keeps them from advising to delete what another model needs.
+func (s *sharedFiles) reviseWarnings(m *compiled.Model) error {
+	isUnused := func(d model.Diagnostic) bool { return unusedCodes[d.Code] }
+	if m.System == nil || !slices.ContainsFunc(m.Diagnostics, isUnused) {
+		return nil
+	}
+	used, err := s.used()
+	m.Diagnostics = slices.Clone(m.Diagnostics)
+	if len(m.System.Requirements) == 0 {
+		if err != nil {
+			return err
+		}
+		if path, err := filepath.Abs(m.Paths[0]); err == nil && used[path] {
+			m.Diagnostics = slices.DeleteFunc(m.Diagnostics, isUnused)
+		}
+	}
+	for i, d := range m.Diagnostics {
+		path, _ := filepath.Abs(d.Pos.File)
+		if !isUnreferenced(d) || d.Pos.File == m.Paths[0] && !used[path] {
+			continue
+		}
+		if user := s.userOf(d.Pos); user != "" {
+			m.Diagnostics[i].Help = fmt.Sprintf("Keep it, because %s needs it. If a model is meant to do without it, "+
+				"add the comment `# nines: ignore %s` to this line.", user, d.Code)
+		}
+	}
+	return nil
+}
+
+// userOf returns the first checked model that needs the declaration at a position, or "".
+func (s *sharedFiles) userOf(declared model.Pos) string {
+	declared.File = realPath(declared.File)
+	for i, file := range s.models {
+		if i == len(s.readers) {
+			s.readers = append(s.readers, s.read(file))
+		}
+		if r := s.readers[i]; r.files[declared.File] && !r.unneeded[declared] {
+			return r.model
+		}
+	}
+	return ""
+}
+
+// read compiles a model. One that has errors reads nothing.
+func (s *sharedFiles) read(file string) reader {
+	r := reader{model: file, files: map[string]bool{}, unneeded: map[model.Pos]bool{}}
+	if text, known := s.p.Files.Texts[file]; known { // It may be standard input.
+		s.files.Texts[file] = text
+	}
+	m, err := s.files.Open(s.p.Ctx, []string{file}, compiled.Variant{})
+	if err != nil || m.System == nil {
+		return r
+	}
+	for name := range m.Texts {
+		r.files[realPath(name)] = true
+	}
+	for _, d := range m.Diagnostics {
+		if isUnreferenced(d) {
+			d.Pos.File = realPath(d.Pos.File)
+			r.unneeded[d.Pos] = true
+		}
+	}
+	return r
+}
+
+// realPath returns the same name for all the ways to a file.
+func realPath(file string) string {
+	path, _ := filepath.Abs(file)
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		return target
+	}
+	return path
+}
