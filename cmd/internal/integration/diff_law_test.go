@@ -82,10 +82,23 @@ func harmlessEdits(r *rand.Rand) []twoForms {
 // A setting is the design around a piece.
 type setting struct{ lb, lbRepair, clauses, declarations string }
 
+// simulatedSetting has dependencies that the solver cannot explain.
+var simulatedSetting = setting{
+	lb:           "lb",
+	lbRepair:     "10m",
+	clauses:      "needs tape recovers in 2m, log tolerates 1m recovers in 1m",
+	declarations: "component tape, log { fails every 2y repair 4m }",
+}
+
 func (s setting) around(piece form, slo string) string {
-	return fmt.Sprintf("domain zone[3] { fails every 6y repair 1h }\ncomponent pod { fails every 30d repair 2m }\n"+
-		"component %s { fails every 1y repair %s }\n%s\n%s\nservice shop {\nruns pod x 3 in zone\nneeds %[1]s\n%[5]s\n%s\n}\n%s\n",
-		s.lb, s.lbRepair, s.declarations, piece.declarations, s.clauses, piece.clause, slo)
+	return strings.Join([]string{
+		"domain zone[3] { fails every 6y repair 1h }",
+		"component pod { fails every 30d repair 2m }",
+		"component " + s.lb + " { fails every 1y repair " + s.lbRepair + " }",
+		s.declarations, piece.declarations,
+		"service shop { runs pod x 3 in zone needs " + s.lb, s.clauses, piece.clause, "}",
+		slo,
+	}, "\n")
 }
 
 // distractions returns the settings of both versions, with an edit that must not change the outcome of a condition.
@@ -102,9 +115,7 @@ func distractions(condition string) [][2]setting {
 	}
 	if condition == single {
 		slow := setting{lb: "lb", lbRepair: "3d"}
-		simulated := with("needs tape recovers in 2m, log tolerates 1m recovers in 1m",
-			"component tape, log { fails every 2y repair 4m }")
-		all = append(all, [][2]setting{{plain, slow}, {slow, plain}, {simulated, simulated}, {plain, plain}}...)
+		all = append(all, [][2]setting{{plain, slow}, {slow, plain}, {simulatedSetting, simulatedSetting}}...)
 	}
 	return all
 }
@@ -128,7 +139,8 @@ func TestGateJudgesOnlyTheDesign(t *testing.T) {
 	for seed := range modeltest.Sample(1, 10) {
 		r := rand.New(rand.NewPCG(uint64(seed), 7))
 		expect := func(name string, old, changed form, codes ...int) {
-			for _, condition := range []string{single, pick(r, "availability drops 10m/y", breaks, worsens)}[:modeltest.Cases(1, 2)] {
+			conditions := []string{single, pick(r, "availability drops 10m/y", breaks, worsens)}
+			for _, condition := range conditions[:modeltest.Cases(1, 2)] {
 				choices := distractions(condition)
 				settings := choices[r.IntN(modeltest.Cases(2, len(choices)))]
 				was, is := settings[0].around(old, slos[condition]), settings[1].around(changed, slos[condition])
@@ -170,9 +182,8 @@ func TestSwapsArePricedInEveryModel(t *testing.T) {
 			form{"needs box", "component box { fails every 1y }"},
 		},
 	}...)
-	simulated := distractions(single)[6][0]
 	for _, e := range edits {
-		better, worse := simulated.around(e.old, ""), simulated.around(e.new, "")
+		better, worse := simulatedSetting.around(e.old, ""), simulatedSetting.around(e.new, "")
 		expectCondition(t, better, worse, single, true)
 		expectCondition(t, worse, better, single, false)
 	}
@@ -189,13 +200,27 @@ func TestFailoverMayReplaceOutage(t *testing.T) {
 	expectCondition(t, alone, slow+"standby queue { pg x 2 switch 3h }\nservice shop { needs db, queue }", single, true)
 }
 
+// TestIdleSitesCostNothing adds sites to a standby. Bad deploys are a single point in each, but only one is active.
+func TestIdleSitesCostNothing(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	t.Chdir(t.TempDir())
+	const app = "service app { fails every 90d repair 1h deploys 1/w bad 5% detect 5m rollback 5m }\n"
+	sites := func(n int, failover string) string {
+		return app + fmt.Sprintf("standby db { app x %d switch %s }\n", n, failover) + plainShop
+	}
+	const alone = app + "service shop { needs app }"
+	expectCondition(t, alone, sites(2, "1m"), single, false)
+	expectCondition(t, alone, sites(2, "3h"), single, false)
+	expectCondition(t, sites(2, "1m"), sites(3, "1m"), single, false)
+	expectCondition(t, alone, app+"service shop { needs all of app x 2 }", single, true)
+}
+
 // TestRoughProbabilitiesStayHidden checks that a single point of a simulated model has no probability in any output.
 func TestRoughProbabilitiesStayHidden(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	t.Chdir(t.TempDir())
-	simulated := distractions(single)[6][0]
 	swap := harmfulEdits(rand.New(rand.NewPCG(1, 1)))[9]
-	gateCode(t, simulated.around(swap.old, ""), simulated.around(swap.new, ""), single)
+	gateCode(t, simulatedSetting.around(swap.old, ""), simulatedSetting.around(swap.new, ""), single)
 	for format, hidden := range map[string]string{"text": "unavailable for", "json": `"probability": 0`} {
 		_, stdout, _ := run("diff", "old.nines", "new.nines", "--format", format)
 		if !strings.Contains(stdout, "box") || strings.Contains(stdout, hidden) {
@@ -223,7 +248,8 @@ func TestNeighborTripsNoCondition(t *testing.T) {
 	if modeltest.Long() {
 		const limit = "require shop.outages <= 39.493269/y\n"
 		expectCondition(t, alone+limit, alone+limit+"service batch { runs pod x 2 in zone }", breaks, false)
-		const lone = "domain zone { fails every 1y repair 1h }\ncrew ops { size 1 }\ncomponent db { fails every 30d repair 1h crew ops }\n" +
+		const lone = "domain zone { fails every 1y repair 1h }\ncrew ops { size 1 }\n" +
+			"component db { fails every 30d repair 1h crew ops }\n" +
 			"component pod in zone { never fails }\nservice shop { runs pod x 2" + podCheck + " needs db }\n"
 		const busy = "component job { fails every 30d repair 1h crew ops }\nservice batch { runs pod x 2 needs job }"
 		expectCondition(t, lone, lone+busy, "availability drops", true)

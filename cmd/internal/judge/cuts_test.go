@@ -88,7 +88,7 @@ func TestRelations(t *testing.T) {
 }
 
 func TestUnknownPriceNeverPays(t *testing.T) {
-	f := family{{point: point{key: "old"}, was: 1}, {point: point{key: "new"}, is: 1}}
+	f := family{{point: point{key: "old"}, was: 1, wasMean: 1}, {point: point{key: "new"}, is: 1, isMean: 1}}
 	for _, test := range []struct {
 		old, new float64
 		want     bool

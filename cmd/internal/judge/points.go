@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -167,15 +168,60 @@ func (c *catalog) pointOf(e model.Event, other *catalog) point {
 func (c *catalog) namesBelow(node int) map[string]bool {
 	names := map[string]bool{}
 	for _, below := range c.System.HardBelow(node) {
-		n := &c.System.Nodes[below]
-		names[n.Name] = true
-		if n.Kind == model.Leaf {
-			for _, part := range c.System.WithEnclosing(n.Part) {
-				names[c.System.Parts[part].Name] = true
-			}
+		for _, name := range c.namesOf(below) {
+			names[name] = true
 		}
 	}
 	return names
+}
+
+// namesOf returns the name of a node, and for a leaf the names of its part and of the domains around that.
+func (c *catalog) namesOf(node int) []string {
+	n := &c.System.Nodes[node]
+	names := []string{n.Name}
+	if n.Kind == model.Leaf {
+		for _, part := range c.System.WithEnclosing(n.Part) {
+			names = append(names, c.System.Parts[part].Name)
+		}
+	}
+	return names
+}
+
+// exposures returns, by the name of each hard dependency of t and each domain around them, the share of the time in which
+// t depends on it. The members of a standby of services take turns, unless it returns to the first.
+func (c *catalog) exposures(t model.Target) func(name string) float64 {
+	takesTurns := func(node int) bool {
+		w := c.System.Nodes[node].Waiting
+		return w != nil && !w.Returns && c.System.Stacked(node)
+	}
+	known := map[int]map[string]float64{}
+	var below func(node int) map[string]float64
+	below = func(node int) map[string]float64 {
+		if known[node] != nil {
+			return known[node]
+		}
+		shares := map[string]float64{}
+		known[node] = shares
+		n := &c.System.Nodes[node]
+		turn := float64(max(n.K, 1)) / float64(len(n.Children))
+		isStandby := takesTurns(node)
+		for _, child := range n.Children {
+			for name, share := range below(child) {
+				if isStandby {
+					share = min(shares[name]+turn*share, 1)
+				}
+				shares[name] = max(shares[name], share)
+			}
+		}
+		for _, name := range c.namesOf(node) {
+			shares[name] = 1
+		}
+		return shares
+	}
+	if slices.ContainsFunc(c.System.HardBelow(t.Node), takesTurns) {
+		below(t.Node)
+	}
+	return func(name string) float64 { return cmp.Or(known[t.Node][name], 1) }
 }
 
 // qualifiers matches the owners before a name, as in "shop[1].web.".
