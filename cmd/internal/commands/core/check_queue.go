@@ -12,7 +12,7 @@ import (
 	"nines/model"
 )
 
-// A checkQueue analyzes several models at once. Only its own goroutine reads files and writes output, and it does both in
+// A checkQueue analyzes several models at once. Only its own goroutine loads them and writes output, and it does both in
 // the order of the models, so the output does not depend on the number of workers.
 type checkQueue struct {
 	p *cli.Program

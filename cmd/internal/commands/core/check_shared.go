@@ -22,12 +22,14 @@ func isUnreferenced(d model.Diagnostic) bool { return d.Code == "W101" || d.Code
 
 // sharedFiles finds out on demand what the checked models need from each other's files.
 type sharedFiles struct {
-	p      *cli.Program
-	models []string
-	used   func() (map[string]bool, error) // the absolute paths of the files that the models use
+	p        *cli.Program
+	models   []string
+	catalogs func() (map[string]bool, error) // the absolute paths of the files that the models use
 
-	files   *load.Files // compiles the models once more, without an effect on their checks
-	readers []reader    // the first of the models
+	// These read the models once more, without an effect on their checks.
+	files   *load.Files
+	used    map[string]bool // the real paths of the files that the models use; nil until it is needed
+	readers []reader        // for the first of the models
 }
 
 // A reader is a checked model, with the declarations that it reads but does not need.
@@ -38,8 +40,8 @@ type reader struct {
 }
 
 func newSharedFiles(p *cli.Program, models []string) *sharedFiles {
-	used := func() (map[string]bool, error) { return p.Files.UsedBy(models) }
-	return &sharedFiles{p: p, models: models, used: sync.OnceValues(used), files: load.NewFiles(nil)}
+	catalogs := func() (map[string]bool, error) { return p.Files.UsedBy(models) }
+	return &sharedFiles{p: p, models: models, catalogs: sync.OnceValues(catalogs), files: load.NewFiles(nil)}
 }
 
 // reviseWarnings removes the warnings about unused declarations from m if it is a catalog: a file without requirements
@@ -49,27 +51,40 @@ func (s *sharedFiles) reviseWarnings(m *compiled.Model) error {
 	if m.System == nil || !slices.ContainsFunc(m.Diagnostics, isUnused) {
 		return nil
 	}
-	used, err := s.used()
 	m.Diagnostics = slices.Clone(m.Diagnostics)
 	if len(m.System.Requirements) == 0 {
+		catalogs, err := s.catalogs()
 		if err != nil {
 			return err
 		}
-		if path, err := filepath.Abs(m.Paths[0]); err == nil && used[path] {
+		if path, err := filepath.Abs(m.Paths[0]); err == nil && catalogs[path] {
 			m.Diagnostics = slices.DeleteFunc(m.Diagnostics, isUnused)
 		}
 	}
 	for i, d := range m.Diagnostics {
-		path, _ := filepath.Abs(d.Pos.File)
-		if !isUnreferenced(d) || d.Pos.File == m.Paths[0] && !used[path] {
+		if !isUnreferenced(d) || len(s.models) == 1 || d.Pos.File == m.Paths[0] && !s.isUsed(d.Pos.File) {
 			continue
 		}
 		if user := s.userOf(d.Pos); user != "" {
-			m.Diagnostics[i].Help = fmt.Sprintf("Keep it, because %s needs it. If a model is meant to do without it, "+
+			m.Diagnostics[i].Help = fmt.Sprintf("Keep it, because %s needs it. If other models are meant to do without it, "+
 				"add the comment `# nines: ignore %s` to this line.", user, d.Code)
 		}
 	}
 	return nil
+}
+
+// isUsed reports whether a checked model uses a file directly.
+func (s *sharedFiles) isUsed(file string) bool {
+	if s.used == nil {
+		s.used = map[string]bool{}
+		for _, user := range s.models {
+			paths, _ := s.files.UsedBy([]string{user}) // Its own check reports an error.
+			for path := range paths {
+				s.used[realPath(path)] = true
+			}
+		}
+	}
+	return s.used[realPath(file)]
 }
 
 // userOf returns the first checked model that needs the declaration at a position, or "".
@@ -89,9 +104,6 @@ func (s *sharedFiles) userOf(declared model.Pos) string {
 // read compiles a model. One that has errors reads nothing.
 func (s *sharedFiles) read(file string) reader {
 	r := reader{model: file, files: map[string]bool{}, unneeded: map[model.Pos]bool{}}
-	if text, known := s.p.Files.Texts[file]; known { // It may be standard input.
-		s.files.Texts[file] = text
-	}
 	m, err := s.files.Open(s.p.Ctx, []string{file}, compiled.Variant{})
 	if err != nil || m.System == nil {
 		return r
