@@ -200,6 +200,18 @@ func TestFailoverMayReplaceOutage(t *testing.T) {
 	expectCondition(t, alone, slow+"standby queue { pg x 2 switch 3h }\nservice shop { needs db, queue }", single, true)
 }
 
+// TestReplicaMayEnterAnotherZone adds replicas in other zones, while a database keeps the first zone a single point.
+func TestReplicaMayEnterAnotherZone(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	t.Chdir(t.TempDir())
+	design := func(pods int) string {
+		return "domain zone[3] { fails every 5y repair 3h }\n" + twoPods + goodDB +
+			fmt.Sprintf("service shop { runs pod x %d in zone %s needs db in zone[1] }", pods, podCheck)
+	}
+	expectCondition(t, design(1), design(2), single, false)
+	expectCondition(t, design(2), design(3), single, false)
+}
+
 // TestIdleSitesCostNothing adds sites to a standby. Bad deploys are a single point in each, but only one is active.
 func TestIdleSitesCostNothing(t *testing.T) {
 	modeltest.SkipUnlessLong(t)

@@ -62,6 +62,11 @@ func (p *stake) relationTo(old *stake) relation {
 	if p.name == old.name && (isSameEvent || p.isPause) {
 		return same
 	}
+	// A larger pool divides the same wait for detection among more replicas, and among their domains.
+	isDivided := old.isPause && old.isEased() || p.cause == model.Domain.Cause()
+	if p.isPart() && p.isPause && p.cause == old.cause && p.array == old.array && isDivided {
+		return same
+	}
 	r := p.kinship(old)
 	isMember := p.declared == old.declared || slices.Contains(p.members, old.declared)
 	if r != unrelated && p.waitsFor != nil && !old.isPause && old.isEased() && isMember {
@@ -80,7 +85,7 @@ func (p *stake) kinship(old *stake) relation {
 	case old.isPause && isGone && p.waitsFor != nil && !isSameDeclaration && !slices.ContainsFunc(p.waitsFor, isStranger):
 		return moves // as when a standby becomes `any of`
 	case p.isPart() || p.isInNetwork():
-		isReplica := p.array == old.array && (p.isUnique || p.isPause) // a pause may be that of its domain
+		isReplica := p.array == old.array && (p.isUnique || p.isPause)
 		isRenamed := p.isUnique && isGone && (isSameDeclaration || p.group != "" && p.group == old.group && old.isUnique)
 		switch {
 		case p.cause != old.cause:
