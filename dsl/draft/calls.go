@@ -51,6 +51,7 @@ func (d *drafter) callClauses(calls []*topology.Call, extraNeeds ...string) stri
 		}
 		return text
 	}
+	mixed, calls := splitMix(calls)
 	var grouped, single []*topology.Call
 	for _, c := range calls {
 		if c.Group != "" {
@@ -59,7 +60,7 @@ func (d *drafter) callClauses(calls []*topology.Call, extraNeeds ...string) stri
 			single = append(single, c)
 		}
 	}
-	return d.alternativeClauses(grouped) + d.listClauses(single, extraNeeds)
+	return d.alternativeClauses(grouped) + d.listClauses(single, extraNeeds) + d.mixLine(mixed)
 }
 
 // alternativeClauses returns a line such as "needs a else b" for each Group among the calls, sorted by group. The

@@ -177,7 +177,7 @@ func TestPodsInCloud(t *testing.T) {
 		"service db-pods { runs pod-without-probe x 1 # no volume",
 		"!needs db-pods",
 		"needs other }",
-		"component pod-without-probe in region { needs cluster",
+		"component pod-without-probe \"Pod\" in region { needs cluster",
 		"param crash",
 		"deploys releases bad faulty",
 		"!component shop-db",

@@ -35,9 +35,14 @@ func (u *update) addCalls(b *block, calls []*topology.Call) {
 	var separate []*topology.Call // the calls that need new clauses
 	list := u.extendableNeeds(b.statement.(*syntax.Service))
 	extension := "" // the text to append to list
+	mixed, _ := splitMix(calls)
 	for _, c := range calls {
 		u.removeNotModeled(b, c.To)
-		u.report("Added `%s` to %s.", dependencyText(u.nameOf(c.To), strengthOf(c)), b.name)
+		if slices.Contains(mixed, c) {
+			u.report("Added %s to the `mix` of %s.", u.nameOf(c.To), b.name)
+		} else {
+			u.report("Added `%s` to %s.", dependencyText(u.nameOf(c.To), strengthOf(c)), b.name)
+		}
 		// A call that needs its own keyword or its own comment cannot join the list.
 		if list != nil && callKeyword(c) == "needs" && callComment(c) == "" && !u.topology.Monitored {
 			extension += ", " + u.nameOf(c.To)
@@ -158,6 +163,9 @@ func (u *update) handleRemoved() {
 		caller := recorded.name
 		b := u.find(caller)
 		if b == nil {
+			continue
+		}
+		if caller == unknownDatabase && u.hasUnknownDatabase() { // see withoutPlaceholder
 			continue
 		}
 		if calleesNow[caller] == nil {

@@ -21,6 +21,11 @@ type databaseHint struct {
 	caller string // as the model names it
 }
 
+// unreadFile begins the subject of a question about a file that could not be read.
+const unreadFile = "the file "
+
+func (h databaseHint) isFile() bool { return strings.HasPrefix(h.Subject, unreadFile) }
+
 // databaseHints returns the open settings that may hide the data of a service that users call, and that reaches no
 // database. These are the settings that are named like a database, or else the first that names nothing else.
 //
@@ -64,6 +69,14 @@ func (o *outline) databaseHints(asked []string, hadPlaceholder bool) (hints []da
 		if likely == nil && possible != nil {
 			likely = possible[:1]
 		}
+		// A file that several services name stands for one database, which the service that users call then needs.
+		isOwn := func(h databaseHint) bool { return h.caller == name }
+		for i, h := range likely {
+			isSame := func(other databaseHint) bool { return other.Subject == h.Subject && isOwn(other) }
+			if h.isFile() && slices.ContainsFunc(slices.Concat(likely, possible), isSame) {
+				likely[i].caller = name
+			}
+		}
 		hints = append(hints, likely...)
 	}
 	return hints
@@ -85,22 +98,27 @@ func useHints(hints []databaseHint, questions []topology.Question) (callers []st
 		}
 		callers = append(callers, hint.caller)
 		subjects = append(subjects, hint.Subject)
-		if hint.Service != "" { // an unread file can hide more than a database
+		if hint.Service != "" && !hint.isFile() { // an unread file can hide more than a database
 			rest = slices.DeleteFunc(rest, func(q topology.Question) bool { return q == hint.Question })
 		}
 	}
 	slices.Sort(subjects)
 	remark = "a placeholder for what is behind " + listOf(slices.Compact(subjects))
-	if len(callers) == 1 && hints[0].Service != "" && hints[0].Why != "" {
+	if len(callers) == 1 && hints[0].Service != "" && !hints[0].isFile() && hints[0].Why != "" {
 		remark += " (" + hints[0].Why + ")"
 	}
 	return callers, remark, rest
 }
 
-// withUnknownDatabase returns t, with the placeholder if it needs one.
-func (u *update) withUnknownDatabase(t *topology.Topology, o *outline) *topology.Topology {
+// withUnknownDatabase returns t, with the placeholder if it needs one. unfitted is from withHiddenStores.
+func (u *update) withUnknownDatabase(t *topology.Topology, o *outline, unfitted []databaseHint) *topology.Topology {
 	predatesQuestions := u.record.exists() && u.record.notes == nil
 	hints := o.databaseHints(u.record.notes, u.record.services[unknownDatabase] != nil)
+	for _, hint := range unfitted {
+		if !slices.Contains(hints, hint) {
+			hints = append(hints, hint)
+		}
+	}
 	if hints == nil || predatesQuestions || !t.Platform.Counts() || t.Find(unknownDatabase) != nil {
 		return t
 	}

@@ -39,8 +39,9 @@ func New(t *topology.Topology) []byte { return suppressWarnings(newModel(t)) }
 // newModel is like New, but suppresses no warnings.
 func newModel(t *topology.Topology) []byte {
 	empty := &update{record: &record{}}
-	t = empty.reading(t)
-	t = empty.withUnknownDatabase(t, newDrafter(t).outline())
+	t = empty.reading(forEntry(t, t.Headline))
+	t, unfitted := empty.withHiddenStores(t, newDrafter(t).outline())
+	t = empty.withUnknownDatabase(t, newDrafter(t).outline(), unfitted)
 	d := newDrafter(t)
 	d.canAddParams = true
 	var services []*topology.Service
@@ -213,6 +214,7 @@ type drafter struct {
 	hasChecks    bool                         // some service has a health check
 	earlierRules bool                         // see update.hasEarlierRules
 	instantNodes bool                         // see update.hasInstantNodes
+	untitled     bool                         // see update.hasUntitledInstances
 	hadZones     bool                         // the model declared zones before this update
 	declared     map[string]string            // by name in the model: its keyword
 	cloud        *cloudPlace                  // where pods run in a model from Terraform; nil in any other model

@@ -8,6 +8,7 @@ import (
 
 	"nines/dsl/syntax"
 	"nines/model"
+	"nines/model/encoding/topology"
 )
 
 // WithEntry returns the model with the comment that gives the named service the headline, in place of any earlier
@@ -36,6 +37,49 @@ func WithEntry(text []byte, name string) (updated []byte, services []string) {
 		}
 	}
 	return applyEdits(u.file, text, u.edits), nil
+}
+
+// forEntry returns the reading of the files that has the chosen service and its callees. The name is that of the files
+// or of the model, or "" for none.
+func forEntry(t *topology.Topology, name string) *topology.Topology {
+	read := t.ForEntry
+	settled := *t
+	settled.ForEntry = nil // It keeps the decoded files in memory.
+	if name == "" || read == nil {
+		return &settled
+	}
+	for _, left := range t.LeftOut {
+		if nameFor(left.Name) == name && t.Find(name) == nil {
+			name = left.Name
+		}
+	}
+	kept := read(name)
+	if kept == nil || len(kept.Services) == len(t.Services) {
+		return &settled
+	}
+	kept.Headline = t.Headline
+	return kept
+}
+
+// withKeptTools returns t with the services that only the choice of the headline keeps from being left out. A model
+// gets them with a new choice, and then keeps them.
+func withKeptTools(text []byte, t *topology.Topology) *topology.Topology {
+	if t.ForEntry == nil {
+		return t
+	}
+	u := newUpdate(text)
+	imported := u.importedCalls()
+	hasTools := slices.ContainsFunc(t.LeftOut, func(left topology.LeftOut) bool {
+		_, isImported := imported[nameFor(left.Name)]
+		return isImported
+	})
+	if u.changesHeadline(t.Headline) {
+		return forEntry(t, t.Headline)
+	}
+	if chosen := u.markedNames(tagEntry); chosen != nil && (hasTools || t.Find(chosen[0]) == nil) {
+		return forEntry(t, chosen[0])
+	}
+	return t
 }
 
 func entryComment(name string) string { return "# " + marker{tag: tagEntry, value: name}.String() }

@@ -47,8 +47,17 @@ func (d *drafter) instanceComponent(s *topology.Service) string {
 		clauses = slices.Insert(clauses, 0, "needs "+cluster)
 		placement = " in " + d.cloud.region
 	}
-	declaration := fmt.Sprintf("component %s%s {\n%s\n}", name, placement, strings.Join(clauses, "\n"))
+	declaration := fmt.Sprintf("component %s%s%s {\n%s\n}", name, d.instanceTitle(), placement, strings.Join(clauses, "\n"))
 	return d.declareOnce(&d.instances, name, declaration)
+}
+
+// instanceTitle returns the title of the components that instanceComponent declares, with a space in front. Results
+// show it in place of their names, which can be too long for a table.
+func (d *drafter) instanceTitle() string {
+	if d.untitled {
+		return ""
+	}
+	return map[topology.Platform]string{topology.Kubernetes: ` "Pod"`, topology.Compose: ` "Container"`}[d.topology.Platform]
 }
 
 // instanceBaseName returns the name of the component for an instance of s, without the suffix from hangClause. The name
@@ -216,10 +225,10 @@ func (d *drafter) commonFailures(s *topology.Service) string {
 	imported := marker{tag: tagImported} // ends the comment of a line that a later update may remove
 	if s.Agreement == topology.Primary && s.Instances > 1 {
 		// A standby would be more accurate, but a dozen of them in one cluster are too much for the exact engine.
-		text = fmt.Sprintf("fails every %s repair %s  %s\n", d.param("crash"), d.param("failover"),
+		text = fmt.Sprintf("fails every %s repair %s  %s\n", d.param("crash"), d.failoverTime(s),
 			imported.suffixComment("down during a failover of the primary"))
 		if d.topology.Platform == topology.Kubernetes {
-			text += fmt.Sprintf("fails every %s repair %s\n", d.param("node"), d.param("failover"))
+			text += fmt.Sprintf("fails every %s repair %s\n", d.param("node"), d.failoverTime(s))
 		}
 	}
 	hasSpare := s.Instances > requiredInstances(s)
@@ -241,6 +250,15 @@ func (d *drafter) commonFailures(s *topology.Service) string {
 		text += d.deployOutage(plusStartDelay(s))
 	}
 	return text
+}
+
+// failoverTime returns the model text for the time that a failover of the primary of s takes.
+func (d *drafter) failoverTime(s *topology.Service) string {
+	if s.DownAfter == 0 {
+		return d.param("failover")
+	}
+	const promotion = "5s" // a guess for the election and for the clients to follow
+	return plainDecimal(s.DownAfter) + "s + " + promotion
 }
 
 // deployOutage returns the `fails` line for a service whose deploys stop all its replicas. The outage occurs at the

@@ -60,6 +60,7 @@ func (u *update) preview(t *topology.Topology) *drafter {
 	d.canAddParams = u.canAddParams
 	d.earlierRules = u.earlierRules
 	d.instantNodes = u.instantNodes
+	d.untitled = u.untitled
 	d.hadZones = u.hadZones
 	d.shared = map[string]string{}
 	for i := range t.Services {
@@ -266,7 +267,8 @@ func (u *update) reportRole(before, s *topology.Service) {
 // isUnedited reports whether the model declares a shared component or failure domain as the last import wrote it.
 func (u *update) isUnedited(name string) bool {
 	b := u.find(name)
-	return b != nil && u.codeOf(b.statement) == strings.Join(codeLines(u.before.shared[name]), " ")
+	generated := stringPattern().ReplaceAllString(strings.Join(codeLines(u.before.shared[name]), " "), "")
+	return b != nil && u.codeOf(b.statement) == singleSpaced(generated)
 }
 
 // dropObsolete returns the updated text without the unedited components and failure domains that only the previous

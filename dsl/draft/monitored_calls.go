@@ -119,7 +119,7 @@ func (u *update) updateDependencyList(
 			strength += retryOption + retries
 		}
 		isImported := written == dependencyText(to, strength) && u.importedStrength(b, clause, to) == strength
-		hasNews := c != nil && (u.topology.Monitored || c.Hits > 0 && strengthOf(c) != strength)
+		hasNews := c != nil && (u.topology.Monitored || (c.Hits > 0 || u.isRefuted(clause, c)) && strengthOf(c) != strength)
 		// A period without evidence does not overrule an earlier measurement.
 		if hasNews && isImported && (c.Measured || m.tag != tagMeasured) {
 			lines = append(lines, u.monitoredLine(c))

@@ -269,12 +269,16 @@ func questionNote(topic Topic, text, service string, names ...string) string {
 // reportedNotes returns a note for each question that the importer has reported.
 func (o *outline) reportedNotes() []string {
 	var notes []string
-	seen := map[string]bool{}
+	index := map[string]int{} // in notes, by key
 	for _, q := range o.questions {
 		note := o.noteFor(q)
-		if key := noteKey(note); !seen[key] {
-			seen[key] = true
+		key := noteKey(note)
+		if i, isSeen := index[key]; !isSeen {
+			index[key] = len(notes)
 			notes = append(notes, note)
+		} else if notes[i] != note && strings.HasPrefix(q.Subject, unreadFile) { // several services name it
+			q.Service = ""
+			notes[i] = o.noteFor(q)
 		}
 	}
 	return notes
@@ -353,8 +357,11 @@ func noteKey(comment string) string {
 		comment = m.String()
 	case tagQuestion:
 		comment = m.value
-		if topic, service, _ := splitQuestion(m); topic == AboutData || topic == AboutCallees { // whatever it suggests
+		switch topic, service, subject := splitQuestion(m); {
+		case topic == AboutData || topic == AboutCallees: // whatever it suggests
 			comment = string(topic) + ", " + service
+		case topic == AboutSetting && strings.HasPrefix(subject, unreadFile): // whichever service names it
+			comment = string(topic) + ", " + wholeSystem + ", " + subject
 		}
 	case tagAssumed:
 		comment, _, _ = strings.Cut(comment, aboutPrefix)

@@ -47,7 +47,7 @@ func limitToPartition(s *topology.Service, name string) (questions []topology.Qu
 	case p.Replicas == 0:
 		ask(fmt.Sprintf("the topics of %s have %d replicas, although the files give no replication factor and its default is 1",
 			name, s.Instances), "change its "+size+" to your min.insync.replicas and replication factor.")
-	case 2*(s.Instances-s.Needed) >= brokers:
+	case 2*(s.Instances-s.Needed) >= brokers: // never if the files show that the brokers are the controllers
 		ask(fmt.Sprintf("the controllers of %s keep their majority with only %d of %d brokers up",
 			name, brokers-s.Instances+s.Needed, brokers), "require a majority of its replicas.")
 	}
@@ -61,6 +61,9 @@ func limitToPartition(s *topology.Service, name string) (questions []topology.Qu
 	s.Remark += "one partition"
 	if p.Topic != "" {
 		s.Remark += " of the topic " + p.Topic
+	}
+	if p.Controllers > 0 && s.Instances > 1 {
+		s.Remark += ", which also needs a majority of the controllers"
 	}
 	if s.Instances == 1 {
 		if !hasQuorum {

@@ -391,7 +391,7 @@ func (in *inquiry) askToAdd(topic Topic, text, caller, dependency string) {
 	case topic == AboutData && q.Topic != AboutData:
 		q.Topic = topic
 		q.Text = text
-	case topic == AboutSetting && q.Topic == AboutData && caller == q.callers[0]:
+	case (topic == AboutSetting || topic == AboutUnread) && q.Topic == AboutData && caller == q.callers[0]:
 		q.Text += " " + text
 	}
 	if !slices.Contains(q.Lines, in.comment.Pos.Line) && topic != AboutUncalled { // that comment lists other services too

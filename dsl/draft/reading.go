@@ -17,7 +17,7 @@ import (
 // empty.
 func (u *update) reading(t *topology.Topology) *topology.Topology {
 	if !t.Platform.Counts() {
-		return withSampleQuestion(t)
+		return withSampleQuestion(u.keepEntries(t))
 	}
 	t = renameCallees(t, nil)
 	names := namesOf(t.Services)
@@ -32,7 +32,10 @@ func (u *update) reading(t *topology.Topology) *topology.Topology {
 		if isKept {
 			u.keepReplicas(t, s, was)
 			keepCalls(t, s, was, names)
+		} else if was != nil {
+			u.keepReferencedReplicas(s, was)
 		}
+		u.keepFailoverTime(s, name)
 		u.limitToOneDisk(t, s, name, isKept)
 		if s.Agreement == topology.InSync {
 			t.Questions = append(t.Questions, aboutPartition...)
@@ -70,6 +73,39 @@ func (u *update) hasInstantNodes() bool {
 		isPod := reservedName.MatchString(c.Name.Text) && strings.Contains(c.Name.Text, "pod")
 		return isPod && strings.Contains(u.codeOf(c), "fails every node repair ")
 	})
+}
+
+// hasUntitledInstances reports whether the model has pods or containers without a title, as earlier releases wrote them.
+// New ones then get none either, because a title that only one service has would not say which.
+func (u *update) hasUntitledInstances() bool {
+	return slices.ContainsFunc(syntax.OfType[*syntax.Component](u.file.Statements), func(c *syntax.Component) bool {
+		name := c.Name.Text
+		isInstance := reservedName.MatchString(name) && (strings.Contains(name, "pod") || strings.Contains(name, "container"))
+		return isInstance && c.Title == nil
+	})
+}
+
+// keepFailoverTime leaves the failover of s at the param `failover`, if the model has that and it is not too optimistic:
+// its default covers the detection time in the files, or the user has replaced it.
+func (u *update) keepFailoverTime(s *topology.Service, name string) {
+	const usualFailover = 30 // seconds
+	saved := u.settings[name]
+	usesParam := u.record.services[name] != nil && !saved.scan(factDownAfter, new(float64))
+	if usesParam && (s.DownAfter <= usualFailover || u.find("failover") != nil && !u.hasDefault("failover")) {
+		s.DownAfter = 0
+	}
+}
+
+// keepReferencedReplicas leaves s the replicas that an earlier release wrongly counted, if the correction would break a
+// reference to one of them.
+func (u *update) keepReferencedReplicas(s *topology.Service, was *recordedService) {
+	if was.instances != s.FormerInstances || s.Instances >= was.instances {
+		return
+	}
+	if !u.mayCorrect(was.name, "gives "+was.name+" only "+pluralize(s.Instances, "replica")) {
+		s.Instances = was.instances
+		s.Agreement = u.settings[was.name].agreement()
+	}
 }
 
 // keepsHealthCheck reports whether an earlier release may have written the readiness probe of a service as a health

@@ -24,6 +24,7 @@ const (
 	factZone       = "zone "
 	factNode       = "node "
 	factMovedAfter = "moved after %gs"
+	factDownAfter  = "down after %gs"
 	factLiveness   = "liveness %gs"
 	factReadiness  = "readiness every %gs timeout %gs fall %d rise %d delay %gs"
 	factUnready    = "unready %gs"
@@ -82,6 +83,7 @@ func (d *drafter) settingsComment(s *topology.Service) string {
 	add(s.Zone != "", factZone+zoneKey(s.Zone))
 	add(s.Node != "", factNode+zoneKey(s.Node))
 	add(s.MovedAfter > 0, fmt.Sprintf(factMovedAfter, s.MovedAfter))
+	add(s.DownAfter > 0, fmt.Sprintf(factDownAfter, s.DownAfter))
 	add(s.Detect > 0, fmt.Sprintf(factLiveness, s.Detect))
 	p := s.Readiness
 	add(p.Period == 0 && s.Unready > 0, fmt.Sprintf(factUnready, s.Unready))
@@ -171,6 +173,8 @@ func (d *drafter) restore(s topology.Service, saved savedSettings) topology.Serv
 	saved.scan(factNode+"%s", &s.Node)
 	s.MovedAfter = 0
 	saved.scan(factMovedAfter, &s.MovedAfter)
+	s.DownAfter = 0
+	saved.scan(factDownAfter, &s.DownAfter)
 	for _, f := range flagFacts(&s) {
 		if complete || f.always {
 			*f.field = has(f.name)

@@ -1,8 +1,10 @@
 package draft
 
 import (
+	"bytes"
 	"slices"
 
+	"nines/dsl/syntax"
 	"nines/model/encoding/topology"
 )
 
@@ -10,7 +12,7 @@ import (
 
 // sampleQuestion is asked once about all shares from traces.
 var sampleQuestion = canWait(topology.Assume("", "the traces are a fair sample of the requests of users",
-	"correct the share after each dependency. Sampling and health checks can bias it."))
+	"correct the share after each dependency. Sampling can bias it."))
 
 // isPartial reports whether only some of the caller's requests need the callee.
 func isPartial(c topology.Call) bool { return c.Hits > 0 && c.Hits < 1 }
@@ -23,6 +25,37 @@ func hasCall(t *topology.Topology, test func(topology.Call) bool) bool {
 // hasTracedShares reports whether t comes from traces that show how many requests make a call.
 func hasTracedShares(t *topology.Topology) bool {
 	return !t.Monitored && hasCall(t, func(c topology.Call) bool { return c.Hits > 0 })
+}
+
+// hasObservedShares reports whether a model may have shares from earlier traces.
+func hasObservedShares(text []byte) bool { return bytes.Contains(text, []byte("["+tagObserved+": ")) }
+
+// isRefuted reports whether a clause has a share from the very calls that c counts, although they are too few requests to
+// give one. Earlier releases took probes and repeated calls for requests.
+func (u *update) isRefuted(clause syntax.Clause, c *topology.Call) bool {
+	comments := u.commentsAfter(clause.Extent().EndPos.Offset)
+	if c.Hits > 0 || c.Seen == 0 || callKeyword(c) != "needs" || len(comments) == 0 {
+		return false
+	}
+	m := leadingMarker(comments[0].Text)
+	return m.tag == tagObserved && m.value != "" && textAfterMarker(comments[0].Text) == textAfterMarker(callComment(c))
+}
+
+// keepEntries returns t with the entry services that the model has from earlier traces, in which they may have got only
+// probes. Like a call, a rare user may be missing from the traces.
+func (u *update) keepEntries(t *topology.Topology) *topology.Topology {
+	if t.Monitored || t.Platform != topology.Unknown || !u.record.exists() {
+		return t
+	}
+	public := u.markedNames(tagPublic)
+	t = renameCallees(t, nil)
+	names := namesOf(t.Services)
+	for i := range t.Services {
+		if s := &t.Services[i]; s.Entry == "" && slices.Contains(public, names[s.Name]) {
+			s.Entry = "earlier calls"
+		}
+	}
+	return t
 }
 
 // withSampleQuestion returns t with the sampleQuestion, if a share from traces lowers the downtime.

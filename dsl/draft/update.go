@@ -18,7 +18,8 @@ import (
 //
 //   - A new service is added, with the components that it needs.
 //   - A new call is added, unless the service already has that dependency, directly or through a system or group.
-//   - The share of requests that traces show for a call is applied, unless the user has edited the dependency.
+//   - The share of requests that traces show for a call is applied, alone or in a mix, unless the user has edited the
+//     dependency.
 //   - A changed number of instances is written into the model, unless the user has changed it there.
 //   - A changed placement of replicas is applied, along with the failures that take them all down at once.
 //   - A change of the zone that replicas are pinned to is applied, and so is a change of whether a deploy stops them
@@ -35,14 +36,20 @@ import (
 // The previous state of the files comes from the record at the end of the model. In a model without a record, any name
 // that appears anywhere, even in a comment, counts as already known.
 func Update(text []byte, t *topology.Topology) (updated []byte, changes []string) {
-	return withSafeCorrections(text, func(kept []string) outcome { return updateKeeping(text, t, kept) })
+	t = withKeptTools(text, t)
+	updated, changes = withSafeCorrections(text, func(kept []string) outcome { return updateKeeping(text, t, kept) })
+	if !hasTracedShares(t) {
+		return updated, changes
+	}
+	updated, mixChanges := withMixes(updated, text, t)
+	return updated, append(changes, mixChanges...)
 }
 
 // updateKeeping is Update without the corrections of the kept services.
 func updateKeeping(original []byte, t *topology.Topology, kept []string) outcome {
 	text := original
 	var changes []string
-	if hasTracedShares(t) {
+	if hasTracedShares(t) || !t.Monitored && t.Platform == topology.Unknown && hasObservedShares(text) {
 		text, changes = withStrengths(text, t)
 	}
 	t = keepPools(text, t)
@@ -89,6 +96,7 @@ func updateKeeping(original []byte, t *topology.Topology, kept []string) outcome
 func (u *update) finish(notes, keys []string) []byte {
 	u.insertRecord(keys)
 	updated := u.dropObsolete(applyEdits(u.file, u.text, u.edits))
+	updated = u.withoutPlaceholder(updated)
 	updated = u.withNotes(updated, notes, keys)
 	if u.removedClauses {
 		updated = dropUnusedAssumptions(updated)
@@ -126,7 +134,9 @@ func (u *update) prepare(t *topology.Topology) *topology.Topology {
 	t = u.reading(t)
 	u.setDrafter(t, slices.Concat(others, resources))
 	if u.isDraft() {
-		t = u.withUnknownDatabase(t, u.currentOutline())
+		linked, unfitted := u.withHiddenStores(t, u.currentOutline())
+		u.setDrafter(linked, slices.Concat(others, resources))
+		t = u.withUnknownDatabase(linked, u.currentOutline(), unfitted)
 		u.setDrafter(t, slices.Concat(others, resources))
 	}
 	return t
@@ -137,6 +147,7 @@ func (u *update) setDrafter(t *topology.Topology, inOtherFiles []string) {
 	u.drafter = newDrafter(t)
 	u.earlierRules = u.hasEarlierRules()
 	u.instantNodes = u.earlierRules || u.hasInstantNodes()
+	u.untitled = u.hasUntitledInstances()
 	u.hadZones = u.find("zone") != nil
 	if t.Platform == topology.Kubernetes {
 		u.cloud = u.placeInCloud()

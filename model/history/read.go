@@ -106,6 +106,10 @@ type Reading struct {
 	// Units returns how many identical units a component name represents, such as 50 pumps. If it is nil,
 	// each name is one unit.
 	Units func(component string) int
+
+	// IsMaintenance reports whether the caller treats the rows with some mode as scheduled maintenance, so that they need
+	// no note. If it is nil, all rows count as failures.
+	IsMaintenance func(mode string) bool
 }
 
 // A row is one incident row of the table, before its dates and numbers are interpreted.

@@ -36,7 +36,7 @@ func (r *reader) reportPlanned() {
 	for i := range r.rows {
 		w := &r.rows[i]
 		isOutage := r.log.column == "" || w.state == stateDown
-		if isOutage && slices.ContainsFunc(w.cells, saysPlanned) {
+		if isOutage && !r.isPlannedMode(w.mode.text) && slices.ContainsFunc(w.cells, saysPlanned) {
 			rows = append(rows, w.at)
 		}
 	}
@@ -50,6 +50,11 @@ func (r *reader) reportPlanned() {
 	}
 	r.Report(model.Note, "N271", rows[0],
 		"Delete the rows of planned work, and add `maintenance` to your model for its downtime.", "%s", summary)
+}
+
+// isPlannedMode reports whether the caller takes the rows with this mode for planned work.
+func (r *reader) isPlannedMode(mode string) bool {
+	return r.options.IsMaintenance != nil && r.options.IsMaintenance(mode)
 }
 
 // abbreviation matches a short word with a capital, such as "LLC" or "Inc".

@@ -63,6 +63,9 @@ func recount(fix *model.Improvement, original, changed *model.System) {
 	}
 }
 
+// unreferencedCode is the code of the warning about a declaration that nothing refers to.
+const unreferencedCode = "W122"
+
 // describeFix sets the fields of a fix that follow from its edits. all holds its edits and those that are made with them.
 func describeFix(rater *answer.Rater, fix *model.Improvement, all []model.Edit) {
 	if rater == nil || fix.Edits == nil {
@@ -71,6 +74,8 @@ func describeFix(rater *answer.Rater, fix *model.Improvement, all []model.Edit) 
 	fix.Names = namesChangedBy(rater, *fix)
 	fix.AddsSpare = fix.AddsSpare || summary.AddsSpare(rater.System, *fix)
 	fix.Joins = joinedStandby(rater, *fix)
+	fix.NeedsReplication = fix.Change.Adds() && fix.Change != model.Fallback && fix.Settings() == nil &&
+		rater.Text.LacksReplication(fix.Subject.Name)
 	fix.Storm = ""
 	fix.Warnings = nil
 	if addedWarnings(rater, nil, all) == nil {
@@ -79,6 +84,7 @@ func describeFix(rater *answer.Rater, fix *model.Improvement, all []model.Edit) 
 	isOwn := func(e model.Edit) bool { return slices.Contains(fix.Edits, e) }
 	for _, d := range addedWarnings(rater, slices.DeleteFunc(slices.Clone(all), isOwn), all) {
 		switch {
+		case d.Code == unreferencedCode: // That a param is no longer needed is no risk.
 		case d.Code != dsl.RetryStorm:
 			fix.Warnings = append(fix.Warnings, d.Summary)
 		case fix.Storm == "":

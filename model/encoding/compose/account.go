@@ -54,7 +54,7 @@ func (r *decoder) accountForSettings() {
 		whole.Unknown(name, noValue)
 	}
 	for _, f := range r.unread {
-		whole.Ask("the file "+f.name, "it cannot be read: "+f.why)
+		topology.Account{Topology: &r.result, Service: f.service}.Ask("the file "+f.name, "it cannot be read: "+f.why)
 	}
 }
 

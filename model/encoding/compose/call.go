@@ -73,7 +73,11 @@ func (r *decoder) addCallsOf(s *service, uses map[model.Pos]variableUse) {
 			}
 			call.Doubt = fmt.Sprintf("found in a setting that %d services share", use.services)
 		}
-		r.callAddresses(s, topology.Addresses(v.name, r.withHostName(s, v.value)), call)
+		key := v.name
+		if s.isKept && strings.Contains(v.value, "://") { // For a tool, PROMETHEUS_URL is not only telemetry.
+			key = "URL"
+		}
+		r.callAddresses(s, topology.Addresses(key, r.withHostName(s, v.value)), call)
 	}
 	if s.networkOwner != nil { // s cannot be reached without the service whose network it uses
 		r.addCall(s, s.networkOwner, topology.Call{Source: "network_mode", Pos: s.Pos})
@@ -140,7 +144,7 @@ func (r *decoder) addDeclaredCalls(s *service) {
 	// A known proxy forwards requests. A service with a published port probably does too if its settings show no
 	// certain call, because it has to get its responses from somewhere.
 	hasPublishedPort := s.Entry != ""
-	forwards := s.isProxy || (hasPublishedPort && !hasCertainCall)
+	forwards := s.isProxy || s.isKept || (hasPublishedPort && !hasCertainCall)
 	for _, d := range s.dependsOn {
 		to := r.byName[d.name]
 		if to == nil {
@@ -319,6 +323,7 @@ func undefinedService(name string) *service {
 // addCall ignores calls to s itself and to services that are left out. Every other call counts against the size limit
 // of the import, and exceeding that limit is an error.
 func (r *decoder) addCall(s, to *service, call topology.Call) {
+	r.keepCallee(s, to, &call)
 	if s == to || to.leftOutReason != "" {
 		return
 	}

@@ -82,6 +82,7 @@ func (r *decoder) joinReplicas() {
 	r.result.Former = r.formerTopology(byCalls)
 	r.askAboutReplicas(leaders)
 	r.merge(leaders)
+	r.readSentinels(leaders)
 	nameOfLeader := func(name string) string {
 		if leader := leaders[r.byName[name]]; leader != nil {
 			return leader.Name
@@ -164,6 +165,9 @@ func (r *decoder) merge(leaders map[*service]*service) {
 			oldCalls[s] = nil // requests do not pass through it
 			continue
 		}
+		if leader.Partition != nil && s.Partition != nil {
+			leader.Partition = withControllersOf(leader, s)
+		}
 		leader.Instances += s.Instances
 		leader.tools += " " + s.tools
 		leader.Entry = cmp.Or(leader.Entry, s.Entry)
@@ -182,6 +186,23 @@ func (r *decoder) merge(leaders map[*service]*service) {
 			r.addCall(leaderOf(s), leaderOf(to), c)
 		}
 	}
+}
+
+// withControllersOf returns the partition of a Kafka cluster that gains the members of s.
+func withControllersOf(cluster, s *service) *topology.Partition {
+	count := func(s *service) int { // a list of voters already has them all
+		if s.Partition.Controllers == topology.MaxInstances {
+			return s.Instances
+		}
+		return s.Partition.Controllers
+	}
+	p := *cluster.Partition
+	if s.Partition.Controllers == topology.MaxInstances {
+		p.Controllers = count(cluster) + count(s)
+	} else {
+		p.Controllers = max(count(cluster), count(s))
+	}
+	return &p
 }
 
 // askAboutReplicas asks about the sets of replicas for which the files have only circumstantial evidence, and about

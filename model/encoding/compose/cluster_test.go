@@ -33,6 +33,22 @@ configs:
   proxy: {image: nginx, depends_on: [app1, app2]}
   app1: {image: app, command: cart}
   app2: {image: app, command: search}`, "proxy1>app1>app2 app11 app21"},
+		{"other mounted code", `
+  proxy: {image: nginx, depends_on: [app1, app2]}
+  app1: {image: python, volumes: ["./app1:/app"]}
+  app2: {image: python, volumes: ["./app2:/app"]}`, "proxy1>app1>app2 app11 app21 ?"},
+		{"other code beside the data", `
+  app1: {image: python, command: python /data/main.py, volumes: ["./orders:/data"]}
+  app2: {image: python, command: python /data/main.py, volumes: ["./billing:/data"]}`, "app11 app21 ?"},
+		{"other scripts", `
+  app1: {image: app, command: node service1.js}
+  app2: {image: app, command: node service2.js}`, "app11 app21 ?"},
+		{"other working directories", `
+  app1: {image: app, working_dir: /src/orders}
+  app2: {image: app, working_dir: /src/billing}`, "app11 app21 ?"},
+		{"the same code with other data", `
+  app1: {image: python, volumes: ["./src:/app", "./a:/data", "./a.yaml:/app/app.yaml", "one:/srv", "./l1:/var/log"]}
+  app2: {image: python, volumes: ["./src/:/app", "./b:/data", "./b.yaml:/app/app.yaml", "two:/srv"]}`, "app12 ?"},
 		{"other callers", `
   proxy: {image: nginx, depends_on: [app1]}
   app1: {image: app}
@@ -146,10 +162,17 @@ configs:
   orchestrator-db: {image: mysql}
   db: {image: mysql}`, "orchestrator-db1 db1"},
 		{"a sentinel with its settings", `
-  sentinel: {build: ., links: [primary], environment: {SENTINEL_QUORUM: 2}}` + pair, "primary2"},
+  sentinel: {build: ., links: [primary], environment: {SENTINEL_QUORUM: 1}}` + pair, "primary2"},
+		{"too few sentinels", `
+  s1: {image: redis, command: redis-sentinel /s.conf, configs: [s], scale: 2}` + pair + `
+configs:
+  s: {content: "sentinel monitor main primary 6379 3"}`, "primary1 ?"},
+		{"too few sentinels for the default of their image", `
+  sentinel: {image: bitnami/redis-sentinel, environment: {REDIS_MASTER_HOST: primary}}` + pair, "primary1 ?"},
 		{"a client of a single sentinel", `
   web: {image: web, depends_on: [primary], environment: {REDIS: "sentinel:26379"}}
-  sentinel: {image: bitnami/redis-sentinel, environment: {REDIS_MASTER_HOST: primary}}` + pair, "web1>primary primary2 ?"},
+  sentinel: {image: bitnami/redis-sentinel, environment: {REDIS_MASTER_HOST: primary, REDIS_SENTINEL_QUORUM: 1}}` + pair,
+			"web1>primary primary2 ?"},
 		{"two replica sets", `
   shard1: {image: mongo, command: --replSet a --port 1}
   shard2: {image: mongo, command: --replSet b}

@@ -159,9 +159,10 @@ func (r *decoder) cachedConfig(name string, text []byte) *config {
 		if len(text) <= maxConfig && utf8.Valid(text) {
 			c.text = string(text)
 			c.addresses = topology.AddressesIn(c.text)
-		} else {
-			r.noteUnread(name, errNotSearched)
 		}
+	}
+	if len(c.text) < len(text) {
+		r.noteUnread(name, errNotSearched)
 	}
 	return c
 }

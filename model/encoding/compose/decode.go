@@ -3,7 +3,7 @@
 //
 // [Decode] loads and merges the files (files.go, project.go and variables.go), describes each service
 // (service.go), infers the calls (call.go, config.go and image.go), and merges replicas (cluster.go,
-// twins.go and failover.go). The result is a topology.Topology.
+// twins.go, programs.go and failover.go). The result is a topology.Topology.
 //
 // This package is not meant for users. It stays public only so that existing programs keep compiling.
 //
@@ -53,6 +53,7 @@ type decoder struct {
 	yaml.Reader
 	result     topology.Topology
 	title      string
+	entry      string                                         // the service that the user has chosen, or ""
 	open       func(from, name string) (topology.File, error) // Opener.Open, with a cache
 	listFolder func(from, name string) []string               // Opener.List
 
@@ -75,6 +76,7 @@ type decoder struct {
 	unset         map[string]bool // the unset variables that have been looked up
 
 	unread       []unreadFile        // in the order in which they were needed
+	describing   string              // the service whose files are being read, or ""
 	isUnread     map[unreadFile]bool // the same as a set
 	swarmSetting *yaml.Node          // a setting that only Docker Swarm uses, or nil
 }
@@ -133,7 +135,13 @@ func Decode(opener Opener, files ...topology.File) (*topology.Topology, []model.
 	if opener == nil {
 		opener = noFiles{}
 	}
+	return decodeFor(opener, files, "")
+}
+
+// decodeFor is like Decode, but keeps the service entry and its callees.
+func decodeFor(opener Opener, files []topology.File, entry string) (*topology.Topology, []model.Diagnostic) {
 	r := &decoder{
+		entry:           entry,
 		open:            cachedOpen(opener),
 		listFolder:      opener.List,
 		addedFiles:      map[string]bool{},
@@ -156,6 +164,7 @@ func Decode(opener Opener, files ...topology.File) (*topology.Topology, []model.
 	steps := []func(){
 		r.findSwarm,
 		r.findServices,
+		r.keepEntry,
 		r.findCalls,
 		r.addCallsToUncalled,
 		r.weakenRoutes,
@@ -171,7 +180,11 @@ func Decode(opener Opener, files ...topology.File) (*topology.Topology, []model.
 		return nil, r.Diagnostics
 	}
 	r.leaveOutStatusPages()
-	return r.buildTopology(), r.Diagnostics
+	t := r.buildTopology()
+	if t.LeftOut != nil {
+		t.ForEntry = r.forEntry(opener, files)
+	}
+	return t, r.Diagnostics
 }
 
 // buildTopology returns the services in the files and the external services, and lists those that are left out.
@@ -204,7 +217,7 @@ func (r *decoder) leaveOutStatusPages() {
 			_, calls := other.callIndex[s.Name]
 			return calls
 		}
-		onlyChecksHealth := s.healthChecks > 1 && len(s.Calls) == 0
+		onlyChecksHealth := s.healthChecks > 1 && len(s.Calls) == 0 && s.Name != r.entry
 		if onlyChecksHealth && s.leftOutReason == "" && !slices.ContainsFunc(r.services, callsIt) {
 			s.leftOutReason = topology.Operators // this constant is the text "admin tool"
 		}

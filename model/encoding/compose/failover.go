@@ -106,6 +106,36 @@ func (r *decoder) watchedStore(g *grouping, tool *service, tools, stores []*serv
 	return store
 }
 
+// readSentinels applies the settings of the sentinels to the stores into which they have been merged. It asks about a
+// store that they cannot fail over.
+func (r *decoder) readSentinels(leaders map[*service]*service) {
+	sentinels := map[*service]int{}
+	settings := map[*service][]string{}
+	for _, s := range r.services {
+		store := leaders[s]
+		if store == nil || !s.isWatcher || s.watcher != "sentinel" {
+			continue
+		}
+		sentinels[store] += s.Instances
+		settings[store] = append(settings[store], r.setting(s, "image"))
+		for _, v := range s.environment {
+			settings[store] = append(settings[store], v.name+"="+v.value)
+		}
+		for _, text := range r.configTexts(s) {
+			settings[store] = append(settings[store], substitute(text, s.environment))
+		}
+	}
+	for _, s := range r.services {
+		if sentinels[s] > 0 && !s.ReadSentinels(sentinels[s], strings.Join(settings[s], "\n")) {
+			r.result.Questions = slices.DeleteFunc(r.result.Questions, func(q topology.Question) bool {
+				return q.Service == s.Name && q.Kind == topology.Assumption // they take the failover for granted
+			})
+			r.result.Assume(s.Name, s.Name+" has no failover, because its sentinels are fewer than their quorum",
+				"set `deploy.replicas` of the sentinels to the number that you run, and import again with --update.")
+		}
+	}
+}
+
 // configTexts returns the command and the configuration files of s.
 func (r *decoder) configTexts(s *service) []string {
 	texts := []string{r.commandOf(s)}

@@ -113,22 +113,25 @@ func (r *decoder) groupTwins(g *grouping) {
 		shared := slices.DeleteFunc(r.sourcesOf(s), func(source string) bool { return users[source] < 2 })
 		if s.leftOutReason == "" && !s.isWatcher && len(shared) > 0 {
 			keys[s] = r.twinKeys(s, shared, callers[s.Name])
+			s.code = r.codeOf(s)
 		}
 	}
 	for r.joinByKeys(g, keys) { // joining two callees can give their callers the same callees
 	}
+	r.askAboutPrograms(g, keys)
 }
 
 // joinByKeys joins the services that have a key in common, and reports whether any of them were apart. Applications
-// must also have the same callees, unless a proxy lists them as alternatives.
+// must also have the same code and callees, unless a proxy lists them as alternatives.
 func (r *decoder) joinByKeys(g *grouping, keys map[*service][]string) (hasJoined bool) {
-	type identity struct{ key, callees string }
+	type identity struct{ key, code, callees string }
 	firsts := map[identity]*service{}
 	for _, s := range r.services {
 		for _, key := range keys[s] {
 			id := identity{key: key}
 			isBalanced := strings.HasPrefix(key, balancedKey)
 			if !isBalanced && !s.isStore {
+				id.code = s.code
 				id.callees = r.calleesOf(g, s)
 			}
 			first := firsts[id]

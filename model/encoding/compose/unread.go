@@ -10,11 +10,12 @@ import (
 // An unreadFile is a file that could show dependencies, but that could not be searched.
 type unreadFile struct {
 	name, why string
+	service   string // the service that names it, or "" if it is for the whole project
 }
 
 // noteUnread records that the named file could not be searched, for a question.
 func (r *decoder) noteUnread(name string, why error) {
-	file := unreadFile{name: name, why: why.Error()}
+	file := unreadFile{name: name, why: why.Error(), service: r.describing}
 	if !r.isUnread[file] {
 		r.isUnread[file] = true
 		r.unread = append(r.unread, file)

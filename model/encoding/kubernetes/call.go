@@ -317,7 +317,11 @@ func (d *decoder) readVariable(w *workload, entry *yaml.Node, env environment) {
 	name := entry.Get("name").Text()
 	value, _ := d.valueOf(w, entry, env)
 	env.values[name] = value
-	for _, a := range topology.Addresses(name, value) {
+	key := name
+	if w.pool.isKept && strings.Contains(value, "://") { // For a tool, PROMETHEUS_URL is not only telemetry.
+		key = "URL"
+	}
+	for _, a := range topology.Addresses(key, value) {
 		d.callAddress(w, address{Address: a, source: name, at: entry.Pos()}, noDoubt)
 	}
 }
@@ -459,6 +463,7 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 		call.NoService = a.For == topology.Ask
 	}
 	for _, p := range pools {
+		d.keepCallee(w.pool, p, &call)
 		if !p.leftOut && p != w.pool {
 			d.addCall(w.pool, p.Name, call)
 		}

@@ -32,6 +32,8 @@ type decoder struct {
 	sawComposeFile bool              // some document looks like a Compose file
 	poolsWidely    bool              // a Service pools its pods even if it is not called, as in earlier releases
 	raisesCounts   bool              // every workload gets more pods than its manifest says; see findSettings
+	entry          string            // the service that the user has chosen, or ""; see forEntry
+	fileNames      map[string]bool   // the cleaned names of the imported files
 
 	objects          []object               // in file order
 	byReference      map[reference][]object // the same objects, by kind and name
@@ -95,6 +97,7 @@ func (d *decoder) again() *decoder {
 	trial.objects = d.objects
 	trial.byReference = d.byReference
 	trial.addressed = d.addressed
+	trial.entry = d.entry
 	return trial
 }
 
@@ -104,6 +107,10 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 	d := newDecoder()
 	if d.rejectHelmChart(files) {
 		return nil, d.Diagnostics
+	}
+	d.fileNames = map[string]bool{}
+	for _, f := range files {
+		d.fileNames[filepath.Clean(f.Name)] = true
 	}
 	for _, f := range files {
 		for _, document := range d.Read(f.Name, f.Data) {
@@ -122,6 +129,9 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 	if d.Failed {
 		return nil, d.Diagnostics
 	}
+	if d.topology.LeftOut != nil {
+		d.topology.ForEntry = d.forEntry
+	}
 	return &d.topology, d.Diagnostics
 }
 
@@ -131,6 +141,7 @@ func (d *decoder) readObjects() {
 		d.findWorkloads,
 		d.keepPlatformIfAlone,
 		d.findPools,
+		d.keepEntry,
 		d.findEntries,
 		d.findCalls,
 		d.readPolicies,
@@ -239,7 +250,7 @@ func (d *decoder) addObject(n *yaml.Node) {
 	if o.group == "v1" { // the core group's apiVersion has no group name
 		o.group = ""
 	}
-	if o.group == "kustomize.config.k8s.io" && needsBuild(n) {
+	if o.group == "kustomize.config.k8s.io" && d.needsBuild(n) {
 		d.rejectKustomization(n)
 		return
 	}
@@ -265,7 +276,7 @@ func (d *decoder) ignoreDocument(n *yaml.Node) {
 // Helm values.
 func (d *decoder) inspectNonObject(n *yaml.Node) {
 	isKustomization := strings.HasPrefix(filepath.Base(n.Pos().File), "kustomization.y") // .yaml or .yml
-	if isKustomization && needsBuild(n) {
+	if isKustomization && d.needsBuild(n) {
 		d.rejectKustomization(n)
 	} else if n.Get("services").IsMap() {
 		d.sawComposeFile = true
@@ -311,8 +322,8 @@ var harmlessKeys = []string{
 
 // needsBuild reports whether a kustomization requires `kustomize build`. It does if it has a key outside
 // harmlessKeys, such as a patch or a generator. It also does if one of its resources is anything but a YAML or JSON
-// file in the same folder.
-func needsBuild(kustomization *yaml.Node) bool {
+// file in the same folder, or an imported one below it.
+func (d *decoder) needsBuild(kustomization *yaml.Node) bool {
 	for key, value := range kustomization.Entries() {
 		if !slices.Contains(harmlessKeys, key.Text()) {
 			return true
@@ -323,7 +334,8 @@ func needsBuild(kustomization *yaml.Node) bool {
 		for _, item := range value.Items() {
 			path := item.Text()
 			isManifest := slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(path))
-			if !isManifest || strings.Contains(path, "/") {
+			isImported := filepath.IsLocal(path) && d.fileNames[filepath.Join(filepath.Dir(item.Pos().File), path)]
+			if !isManifest || strings.Contains(path, "/") && !isImported {
 				return true
 			}
 		}

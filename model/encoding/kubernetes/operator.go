@@ -127,6 +127,9 @@ func (d *decoder) addOperatedPool(o object, op operator) {
 		p.count = countSetting{field: op.instances, file: o.Pos().File, value: p.Instances}
 	}
 	p.Replicate("", agreement, failsOver)
+	if o.kind == "RedisFailover" { // its operator sets the quorum
+		p.ReadSentinels(topology.MaxInstances, strings.Join(textsIn(tryGet(o.Node, "spec", "sentinel")), "\n"))
+	}
 	if p.Title == topology.Kafka {
 		p.Partition = d.strimziPartition(o, p.Instances)
 	}

@@ -147,7 +147,7 @@ func (d *decoder) finish() {
 				"%s has %d replicas, but the limit is %d.", p.Name, p.Instances, topology.MaxInstances)
 		}
 		// A status page only checks the health of other services.
-		isStatusPage := p.healthChecks > 1 && len(p.Calls) == 0 && !p.called
+		isStatusPage := p.healthChecks > 1 && len(p.Calls) == 0 && !p.called && !d.isEntry(p)
 		switch {
 		case isStatusPage:
 			d.leaveOut(p.Name, topology.Operators) // reported as an "admin tool"
@@ -155,7 +155,7 @@ func (d *decoder) finish() {
 			// It has already been recorded as left out.
 		case p.External && !p.called:
 			// No request needs it.
-		case p.daemonWithoutService && !p.called && p.Entry == "": // neither services nor users call it
+		case p.daemonWithoutService && !p.called && p.Entry == "" && !d.isEntry(p): // neither services nor users call it
 			d.leaveOut(p.Name, "node agent")
 		default:
 			modeled = append(modeled, p)

@@ -26,6 +26,9 @@ func (d *decoder) readReplication(p *pool) {
 		tools = settingsIn(w.podSpec)
 	}
 	p.ReplicateWith(w.name, w.software.Agreement, tools)
+	if p.Agreement == topology.Primary && slices.Contains(topology.WatchedStores("sentinel"), p.Title) {
+		d.readSentinels(p)
+	}
 	switch {
 	case p.Instances == 1 || !p.Zonal:
 	case d.sharesDisk(p):
@@ -38,6 +41,21 @@ func (d *decoder) readReplication(p *pool) {
 		p.OwnDisks = !hasFactor && !d.namesPeers(w)
 	case w.software.Agreement == topology.Independent:
 		p.OwnDisks = p.Agreement == topology.Independent
+	}
+}
+
+// readSentinels applies the settings of the sentinels that run in the pods of p. It ignores those that run elsewhere,
+// because their number is unknown.
+func (d *decoder) readSentinels(p *pool) {
+	w := p.workloads[0]
+	for _, c := range w.podSpec.Get("containers").Items() {
+		command := settingsIn(c.Get("command")) + " " + settingsIn(c.Get("args"))
+		if strings.Contains(c.Get("name").Text()+" "+c.Get("image").Text()+" "+command, "sentinel") {
+			survivors := p.Instances - 1 // one is lost with the pod of the primary
+			if !p.ReadSentinels(survivors, strings.Join(d.settingsOf(w, c), "\n")) {
+				p.Agreement = topology.Independent
+			}
+		}
 	}
 }
 

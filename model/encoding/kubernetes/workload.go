@@ -116,6 +116,9 @@ func (d *decoder) addWorkload(o object, template *yaml.Node, overrides map[int]c
 	} else if o.kind != "Pod" {
 		w.instances = o.Get("spec", "replicas").Int(1)
 		w.count = countSetting{field: "replicas", file: o.Pos().File}
+		if o.name == d.entry {
+			w.instances = max(w.instances, 1)
+		}
 		if w.instances < 1 {
 			d.leaveOut(o.name, "scaled to 0 replicas")
 			return

@@ -61,11 +61,15 @@ func (a Account) Setting(name, value string) {
 		for _, address := range addresses {
 			a.address(name, address, strings.Contains(urls, "://"+address.Host) && !strings.Contains(urls, "@"))
 		}
+		asked := len(a.Topology.Questions)
 		if slices.ContainsFunc(ipAddress().FindAllString(text, -1), isRemote) {
 			a.ipAddress(name, key, text)
 		}
 		if strings.Contains(urls, "s3://") || strings.Contains(urls, "gs://") || strings.HasPrefix(urls, "arn:") {
 			a.Unknown(name, "it names a cloud resource")
+		}
+		for i := asked; i < len(a.Topology.Questions); i++ {
+			a.Topology.Questions[i].IsReadable = true
 		}
 	}
 }

@@ -16,11 +16,22 @@ type Partition struct {
 	InSync   int    // min.insync.replicas, or 0 if it is not set
 	HasRacks bool   // the brokers know their racks, so they keep the replicas of a partition apart
 	Topic    string // the topic that has these settings, or "" for the defaults of the brokers
+
+	// Controllers is the number of the brokers that are also controllers, which can be MaxInstances for all of them.
+	// The cluster needs a majority of its controllers, as "KRaft" in the documentation of Kafka says.
+	Controllers int
+
+	roles  string // process.roles, or "" if it is not set
+	voters int    // the length of controller.quorum.voters
 }
 
 // partitionSetting matches a setting of a Partition as a property, a flag or an environment variable, outside a comment.
 var partitionSetting = lazyRegexp(`(?i)#.*|(?:^|[\s"'=]|kafka_(?:cfg_)?)` +
 	`(default[._]replication[._]factor|min[._]insync[._]replicas|broker[._]rack)\w*["']?[ \t]*[=:][ \t]*["']?(\d{0,4})`)
+
+// controllerSetting is like partitionSetting, for the settings of the controllers.
+var controllerSetting = lazyRegexp(`(?i)#.*|(?:^|[\s"'=]|kafka_(?:cfg_)?)` +
+	`(process[._]roles|controller[._]quorum[._]voters)["']?[ \t]*[=:][ \t]*["']?((?:[^\s"',]+(?:, ?)?)*)`)
 
 // Read sets the fields of p that a text such as "min.insync.replicas=2" gives.
 func (p *Partition) Read(text string) {
@@ -35,10 +46,27 @@ func (p *Partition) Read(text string) {
 			p.HasRacks = true
 		}
 	}
+	for _, m := range controllerSetting().FindAllStringSubmatch(text, -1) {
+		switch name := strings.ToLower(m[1]); {
+		case strings.HasSuffix(name, "roles"):
+			p.roles = strings.ToLower(m[2])
+		case strings.HasSuffix(name, "voters"):
+			p.voters = strings.Count(m[2], "@")
+		}
+		switch {
+		case strings.Contains(p.roles, "controller"):
+			p.Controllers = cmp.Or(p.voters, MaxInstances)
+		case p.roles == "broker":
+			p.Controllers = 0
+		default: // a script may set the roles
+			p.Controllers = p.voters
+		}
+	}
 }
 
 // Size returns how many replicas p must have up, and how many it has on a number of brokers. If the factor is not
-// set, it assumes the usual three replicas, of which a majority must be up.
+// set, it assumes the usual three replicas, of which a majority must be up. A partition has no more spare replicas than
+// the controllers among the brokers have.
 func (p Partition) Size(brokers int) (needed, replicas int) {
 	const usualFactor = 3
 	replicas = min(cmp.Or(p.Replicas, usualFactor), brokers)
@@ -46,7 +74,11 @@ func (p Partition) Size(brokers int) (needed, replicas int) {
 	if p.Replicas == 0 {
 		needed = replicas/2 + 1
 	}
-	return min(cmp.Or(p.InSync, needed), replicas), replicas
+	needed = min(cmp.Or(p.InSync, needed), replicas)
+	if controllers := min(p.Controllers, brokers); controllers > 0 {
+		needed = max(needed, replicas-(controllers-1)/2)
+	}
+	return needed, replicas
 }
 
 // shardedStores says, by title, how many failed members every piece of data survives by default, and why. The

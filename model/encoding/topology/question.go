@@ -13,6 +13,8 @@ type Question struct {
 	Answer  string // for an Assumption: a line that settles it, or the rest of "If not, ..." with its period; or ""
 	Stopped bool   // the Assumption is that Service runs, although the files give it no instances
 
+	IsReadable bool // the value of the UnknownSetting is in the files, and has an IP address or a cloud resource
+
 	// CanWait says that an update writes the question into a model only along with other changes. Earlier releases did
 	// not ask it, and a new release is no reason to rewrite a model.
 	CanWait bool

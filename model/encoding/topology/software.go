@@ -156,8 +156,8 @@ var knownSoftware = func() map[string]Software {
 		locust k6 jmeter gatling vegeta artillery wrk fortio virtual-customer virtual-worker`)
 	add(Software{LeftOut: Operators}, `
 		adminer phpmyadmin pgadmin pgadmin4 mongo-express redis-commander redisinsight
-		kafka-ui kafdrop akhq cmak flagd-ui portainer portainer-ce dozzle watchtower autoheal
-		mailhog mailpit maildev mailcatcher`)
+		kafka-ui kafdrop akhq cmak flagd-ui portainer portainer-ce dozzle watchtower autoheal`)
+	add(Software{LeftOut: Operators, Optional: true}, "mailhog mailpit maildev mailcatcher")
 	add(Software{LeftOut: Job}, `
 		minio/mc flyway liquibase migrate/migrate migrate migration migrations db-migrate db-migration
 		migrator db-migrator

@@ -32,6 +32,10 @@ type Topology struct {
 	Monitored bool // it comes from the history of the calls in Prometheus
 
 	Former *Topology // the same files with the sets of replicas that earlier releases formed, if these may differ
+
+	// ForEntry reads the same files without leaving out the named service, or the services that it calls. It may return nil
+	// if that makes no difference, and is nil itself if it cannot make one.
+	ForEntry func(name string) *Topology
 }
 
 // MaxInstances is the largest number of instances that importers accept for a service.
@@ -85,6 +89,7 @@ type Service struct {
 	Node         string  // the only node on which its instances may run, or ""
 	MovedAfter   float64 // seconds until an instance of a failed node runs on another; 0 for the platform's default
 	NeverEvicted bool    // an instance stays on a failed node until that node is deleted
+	DownAfter    float64 // seconds until a failover tool detects a failed primary; 0 if it is unknown
 
 	StopsFirst      bool // a deploy stops each instance before it starts its replacement
 	OwnDisks        bool // its instances have their own disks, and the files show no replication
@@ -143,6 +148,10 @@ type Call struct {
 	NoService  bool // its address is the name of a Kubernetes workload, and the files have no such Service
 
 	Hits float64 // the share of the caller's requests that fail without the callee; 0 if it is unknown
+
+	// Mix is set for the calls of a service that exclude each other or go together. It has an element for each set of
+	// these calls: the share of the requests that make just that set, or 0 if this call is not in it.
+	Mix []float64
 
 	// These fields are set only in a Monitored topology.
 	Measured bool   // outages have shown Hits; otherwise it is the number of calls per request, up to 1

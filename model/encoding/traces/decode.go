@@ -13,7 +13,8 @@
 //
 // The readers in json.go and metrics.go add up the calls between each pair of services, over all files.
 // Spans are first stored in a compact form (spans.go). A span counts as a call if its parent is in
-// another service. Spans also show how many requests make each call (shares.go).
+// another service. Spans also show the requests (requests.go and probes.go), and how many of
+// them make each call (shares.go, mix.go and reach.go).
 // Addresses and workloads are then matched with services (names.go and istio.go).
 // Finally, the pairs become a topology.Topology. The data says nothing about the number
 // of instances or their placement.
@@ -56,6 +57,8 @@ type call struct {
 
 	madeBy   requestSet // the requests to the client that made this call and waited for it
 	detached int        // the spans of this call whose request is unknown, because a span is missing
+	hits     float64    // the result of share
+	probes   float64    // the requests from untracedUser that are health checks
 
 	resolved *call // the call that resolveNames has added this one to, or nil
 }
@@ -108,6 +111,9 @@ type decoder struct {
 
 	requests map[string]requestSet // the requests that the spans show, by the service that got them
 
+	serviceNames map[string]string // by the identity of a service with spans: its name after resolveNames
+	kept         map[string]bool   // the short names of the tools that must not be left out
+
 	ambiguousCalls int // the number of calls without a server span, to an address that several services share
 
 	// These maps are for Istio's metric. Each key and value is a name joined with its namespace.
@@ -121,6 +127,7 @@ func newDecoder() *decoder {
 	return &decoder{
 		callsByPair:       map[pair]*call{},
 		requests:          map[string]requestSet{},
+		serviceNames:      map[string]string{},
 		serviceOfWorkload: map[string]string{},
 		workloadBehind:    map[string]string{},
 		callerNames:       map[string]string{},
@@ -158,7 +165,40 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 	if r.Failed {
 		return nil, r.Diagnostics
 	}
-	return r.topology(r.shortNames()), r.Diagnostics
+	r.spans = spanStore{} // ForEntry keeps the decoder in memory
+	r.findShares()
+	short := r.shortNames()
+	t := r.topology(short)
+	if t.LeftOut != nil {
+		t.ForEntry = func(name string) *topology.Topology {
+			if r.kept = r.reachedFrom(name, short); r.kept == nil {
+				return nil
+			}
+			return r.topology(short)
+		}
+	}
+	return t, r.Diagnostics
+}
+
+// reachedFrom returns the short names of the chosen service and of those that it calls, directly or through tools.
+// An application does not wait for its telemetry or for other tools, so for it the result is nil.
+func (r *decoder) reachedFrom(entry string, short map[string]string) map[string]bool {
+	isTool := func(name string) bool { return topology.SoftwareOf(name, "").LeftOut != "" }
+	if !isTool(entry) {
+		return nil
+	}
+	reached := map[string]bool{entry: true}
+	for grown := true; grown; {
+		grown = false
+		for _, c := range r.calls {
+			server := cmp.Or(short[c.server], c.server)
+			if reached[cmp.Or(short[c.client], c.client)] && !reached[server] && isTool(server) {
+				reached[server] = true
+				grown = true
+			}
+		}
+	}
+	return reached
 }
 
 // readFile adds the calls and spans of a file to r. The text is the file's data without leading comments. A stream, or
@@ -251,10 +291,8 @@ func (r *decoder) topology(short map[string]string) *topology.Topology {
 		short:    short,
 		called:   map[string]bool{},
 		index:    map[string]int{},
-		requests: map[string]map[string]int{},
-	}
-	for name, set := range r.requests {
-		b.requests[name] = set.sizes()
+		requests: r.requests,
+		kept:     r.kept,
 	}
 	for _, c := range r.calls {
 		b.called[c.server] = true
@@ -262,6 +300,13 @@ func (r *decoder) topology(short map[string]string) *topology.Topology {
 	for _, c := range r.calls {
 		b.addCall(c)
 	}
+	settleShares(b.topology, b.nodes, func(from origin) *node {
+		name := r.serviceNames[from.service]
+		if i, known := b.index[cmp.Or(short[name], name)]; known && i != notListed {
+			return b.nodes[i]
+		}
+		return nil
+	})
 	return b.topology
 }
 
@@ -272,7 +317,9 @@ type topologyBuilder struct {
 	called   map[string]bool   // the servers of all calls, by their long names
 	index    map[string]int    // by short name: the index in topology.Services, or notListed
 
-	requests map[string]map[string]int // by long name: the sizes of the requestSet of a service
+	kept     map[string]bool       // see decoder.kept
+	requests map[string]requestSet // by long name
+	nodes    []*node               // one for each of topology.Services
 }
 
 // notListed is the index of a client or server that is not among the topology's services.
@@ -289,7 +336,7 @@ func (b *topologyBuilder) serviceIndex(host string, at model.Pos) int {
 	software := topology.SoftwareOf(name, "")
 	// A service that gets requests is not a job, whatever its name is.
 	mistakenForJob := software.LeftOut == topology.Job && b.called[host]
-	if software.LeftOut != "" && !mistakenForJob {
+	if software.LeftOut != "" && !mistakenForJob && !b.kept[name] {
 		t.LeftOut = append(t.LeftOut, topology.LeftOut{Name: name, Why: software.LeftOut})
 		b.index[name] = notListed
 		return notListed
@@ -302,6 +349,7 @@ func (b *topologyBuilder) serviceIndex(host string, at model.Pos) int {
 		service.Remark = host
 	}
 	t.Services = append(t.Services, service)
+	b.nodes = append(b.nodes, &node{requests: b.requests[host]})
 	return b.index[name]
 }
 
@@ -335,14 +383,19 @@ func (b *topologyBuilder) addCall(c *call) {
 	}
 	if from == notListed {
 		isLoadGenerator := topology.SoftwareOf(client, "").LeftOut == topology.Drives
-		if fromUser || isLoadGenerator {
+		onlyProbes := c.probes > 0 && c.probes == c.requests()
+		if fromUser && !onlyProbes || isLoadGenerator {
 			service.Entry = "calls from " + client
+			b.nodes[to].isEntry = true
 		}
 		return
 	}
 	hits := 0.0
 	if c.direct && !topology.SoftwareOf(server, "").Optional {
-		hits = c.share(b.requests[c.client])
+		hits = c.hits
+		e := &edge{from: b.nodes[from], to: b.nodes[to], madeBy: c.madeBy, index: len(t.Services[from].Calls), hits: hits}
+		e.from.calls = append(e.from.calls, e)
+		e.to.callers = append(e.to.callers, e)
 	}
 	t.Services[from].Calls = append(t.Services[from].Calls, topology.Call{
 		To:       server,

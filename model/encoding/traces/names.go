@@ -118,6 +118,7 @@ func (r *decoder) resolveNames(at model.Pos) {
 	requests := map[string]requestSet{}
 	for id, set := range r.requests {
 		name := services.nameOf(r.serviceOfClient(id))
+		r.serviceNames[id] = name
 		requests[name] = set.withAll(requests[name])
 	}
 	r.requests = requests
@@ -150,6 +151,7 @@ func (r *decoder) resolveNames(at model.Pos) {
 		sum.byServer.add(c.byServer)
 		sum.madeBy = c.madeBy.withAll(sum.madeBy)
 		sum.detached += c.detached
+		sum.probes += c.probes
 	}
 	dropped += float64(r.ambiguousCalls) // calls to an address that several services share
 	switch {

@@ -72,9 +72,9 @@ func TestSharesBelowTheEntry(t *testing.T) {
 }
 
 // TestCallbacks checks that a callback is no further request. Each request to web calls cart, and every fourth has a
-// callback that calls db.
+// callback that calls db. After a message, the callback is part of a request to worker, and all of those call db.
 func TestCallbacks(t *testing.T) {
-	for kind, wantDB := range map[string]float64{"server": 0.25, "consumer": 0} {
+	for kind, wantDB := range map[string]float64{"server": 0.25, "consumer": 1} {
 		var resources []string
 		for i := range 200 {
 			request := resource("web", "server 1# 0", "client 2# 1#") + "," + resource("cart", "server 3# 2#")

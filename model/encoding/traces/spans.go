@@ -42,6 +42,7 @@ type tags = json.RawMessage
 var usedTags = []string{
 	"span.kind", "error", "otel.status_code", "service.namespace", "service.peer.name", "service.peer.namespace",
 	"peer.service", "db.system", "db.system.name", "messaging.system", "server.address", "net.peer.name", "node_id",
+	"url.path", "http.target", "http.path", "http.route", "http.url", "user_agent.original", "http.user_agent", "user_agent",
 }
 
 // readTags returns the values in t by tag name. It keeps only the usedTags, such as "span.kind", and ignores malformed
@@ -87,11 +88,20 @@ func tagText(value json.RawMessage) string {
 type spanRecord struct {
 	id, parent uint64 // results of hashID, which can be noID
 	service    int32  // an index in spanStore.names
-	peer       int32  // the index in spanStore.names of the system that the span says it calls, or noPeer
-	kind       spanKind
-	failed     bool
-	toStore    bool // the peer is a database or a message broker
+	trace      uint32 // a hash of the ID of its trace
+
+	// For a span that sends, label is the index in spanStore.names of the system that it says it calls, or noPeer.
+	// For any other span, it is a hash of the name of its operation.
+	label int32
+
+	kind    spanKind
+	probe   probeKind
+	failed  bool
+	toStore bool // the peer is a database or a message broker
 }
+
+// hasPeer reports whether the label of x is the system that it calls.
+func (x *spanRecord) hasPeer() bool { return x.kind.sends() && x.label != noPeer }
 
 const (
 	noID   = 0  // the hash of a missing ID, such as the parent of a root span
@@ -144,6 +154,7 @@ type spanStore struct {
 	count  int               // the number of spans
 
 	hasSpans map[string]bool // the names of the services that have spans; set by countCalls
+	profiles []*profile      // by the index in names; set by countCalls
 }
 
 // shardOf returns the index of the shard that holds the spans with the given ID. That is the top byte of the ID.
@@ -178,6 +189,13 @@ func (s *spanStore) hashID(trace, id string) uint64 {
 	return max(h.Sum64(), noID+1)
 }
 
+// shortHash returns a 32-bit hash of a text.
+func shortHash(text string) uint32 {
+	h := fnv.New32a()
+	h.Write([]byte(text))
+	return h.Sum32()
+}
+
 // foldHex returns a hexadecimal ID in lower case. It keeps one in Base64, which ends in padding.
 func foldHex(id string) string {
 	if strings.HasSuffix(id, "=") {
@@ -207,15 +225,25 @@ func (s *spanStore) add(service int32, x *span) {
 		id:      s.hashID(x.TraceID, cmp.Or(x.SpanID, x.ID)),
 		parent:  s.hashID(x.TraceID, x.parentID()),
 		service: service,
-		peer:    noPeer,
+		trace:   shortHash(strings.TrimLeft(foldHex(x.TraceID), "0")),
+		label:   noPeer,
 		kind:    parseKind(cmp.Or[any](x.Kind, tag["span.kind"])),
 	}
-	// Decoding the attributes doubles the time per span, so do it only if they can name a peer.
+	// Decoding the attributes doubles the time per span, so do it only if they can name a peer or show a probe.
 	if x.Attributes != nil && record.kind.sends() {
 		tag = readTags(x.Attributes)
 	}
-
 	record.failed = spanFailed(x, tag)
+	name := cmp.Or(x.Name, x.OperationName)
+	if !record.kind.sends() {
+		record.label = int32(shortHash(name))
+	}
+	if record.parent == noID || record.kind == server {
+		if record.parent == noID && !record.kind.sends() && mayShowProbe(x.Attributes) {
+			tag = readTags(x.Attributes)
+		}
+		record.probe = probeOf(name, tag)
+	}
 
 	system := cmp.Or(tag["db.system.name"], tag["db.system"], tag["messaging.system"])
 	record.toStore = system != ""
@@ -227,7 +255,7 @@ func (s *spanStore) add(service int32, x *span) {
 		peer = system
 	}
 	if peer != "" && record.kind.sends() {
-		record.peer = s.intern(peer)
+		record.label = s.intern(peer)
 	}
 	s.count++
 	list := &s.shards[shardOf(record.id)]
@@ -346,6 +374,7 @@ const severalServices = ""
 func (s *spanStore) countCalls(r *decoder, at model.Pos) {
 	firstNew := len(r.calls) // callBetween appends the new calls to this list
 	s.sortByID()
+	s.findProfiles()
 	answered, calleeOf := s.countAnswered(r, at)
 	s.countUnanswered(r, at, answered, calleeOf)
 
@@ -367,16 +396,20 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 		service := s.names[child.service]
 		s.hasSpans[service] = service != ""
 		parent := s.parentOf(child)
-		if s.startsRequest(child, parent) {
-			r.requests[service] = r.requests[service].with(s.originOf(child))
-		}
-		if parent == nil {
-			if child.parent == noID && child.kind == server && service != "" {
-				r.callBetween(at, untracedUser, service).countSpan(child.failed)
-			}
+		isInner := parent != nil && s.sameService(parent, child)
+		if isInner && child.kind != consumer {
 			continue
 		}
-		if s.sameService(parent, child) {
+		request := s.requestOf(child)
+		r.requests[service] = r.requests[service].add(request)
+		if parent == nil && child.parent == noID && child.kind == server && service != "" {
+			c := r.callBetween(at, untracedUser, service)
+			c.countSpan(child.failed)
+			if child.probe == certainProbe {
+				c.probes++
+			}
+		}
+		if parent == nil || isInner {
 			continue
 		}
 		answered[parent.id] = true
@@ -389,12 +422,12 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 		c.countSpan(child.failed)
 		if child.kind != consumer {
 			c.direct = true // without a message broker
-			s.addRequestOf(c, parent)
+			c.addRequest(request, caller)
 		}
 
 		// If the client span names the address that it called, remember which service answered there.
-		if parent.peer != noPeer && parent.kind == client && !parent.toStore {
-			to := route{caller: caller, peer: s.names[parent.peer]}
+		if parent.hasPeer() && parent.kind == client && !parent.toStore {
+			to := route{caller: caller, peer: s.names[parent.label]}
 			if other, known := calleeOf[to]; known && other != service {
 				calleeOf[to] = severalServices
 			} else {
@@ -412,10 +445,10 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 // several services answered and the peer has no spans of its own, the call is only counted in r.ambiguousCalls.
 func (s *spanStore) countUnanswered(r *decoder, at model.Pos, answered map[uint64]bool, calleeOf map[route]string) {
 	for x := range s.all {
-		if x.peer == noPeer || answered[x.id] {
+		if !x.hasPeer() || answered[x.id] {
 			continue
 		}
-		service, peer := s.names[x.service], s.names[x.peer]
+		service, peer := s.names[x.service], s.names[x.label]
 		callee, known := calleeOf[route{caller: service, peer: peer}]
 		severalAnswered := known && callee == severalServices
 		if severalAnswered && !s.hasSpans[peer] {
@@ -426,7 +459,7 @@ func (s *spanStore) countUnanswered(r *decoder, at model.Pos, answered map[uint6
 			c.countSpan(x.failed)
 			if x.kind != producer {
 				c.direct = true
-				s.addRequestOf(c, x)
+				c.addRequest(s.requestOf(x), service)
 			}
 		}
 	}

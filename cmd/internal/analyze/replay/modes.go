@@ -76,10 +76,13 @@ func spontaneousModes(modes []model.Mode, test func(model.Mode) bool) []model.Mo
 // isDeploy reports whether a word from the mode column means a bad deploy.
 func isDeploy(word string) bool { return word == "deploy" }
 
-// isMaintenance reports whether a word from the mode column means scheduled maintenance.
-func (l *faultLog) isMaintenance(word string) bool {
+// isMaintenance is IsMaintenance for the model of l.
+func (l *faultLog) isMaintenance(word string) bool { return IsMaintenance(l.sys, word) }
+
+// IsMaintenance reports whether a word from the mode column means scheduled maintenance in a model.
+func IsMaintenance(sys *model.System, word string) bool {
 	isNamed := func(m model.Maintenance) bool { return word != "" && strings.EqualFold(m.Name, word) }
-	return word == "maintenance" || slices.ContainsFunc(l.sys.Maintenances, isNamed)
+	return strings.EqualFold(word, "maintenance") || slices.ContainsFunc(sys.Maintenances, isNamed)
 }
 
 // reportUnknownMode reports that the mode of f is neither a general one nor among the declared modes of its subject.

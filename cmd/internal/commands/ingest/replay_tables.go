@@ -17,6 +17,7 @@ func readReplayTables(p *cli.Program, faultsFile string, sys *model.System, f *r
 	o.Renames = f.renames
 	reading := f.reading()
 	reading.Units = replay.Units(sys, f.renames)
+	reading.IsMaintenance = func(mode string) bool { return replay.IsMaintenance(sys, mode) }
 	text, err := p.Files.ReadTable(faultsFile)
 	if err != nil {
 		return nil, err
@@ -36,6 +37,7 @@ func readReplayTables(p *cli.Program, faultsFile string, sys *model.System, f *r
 		return faultNotes, nil
 	}
 	reading.Columns = nil // --column describes the log
+	reading.IsMaintenance = nil
 	observedNotes, err := readObservedFile(p, faultsFile, reading, f)
 	if err != nil {
 		return nil, err

@@ -126,6 +126,8 @@ var Foreign = []*Format{
 		Name:    "traces",
 		About:   "OpenTelemetry, Jaeger or Zipkin traces or service graphs,\nor Istio metrics",
 		Streams: true,
+		// Collectors write .json or .jsonl, and rotated files are often compressed.
+		FolderExtensions: []string{".json", ".jsonl", ".ndjson", ".prom", ".gz"},
 		signature: regexp.MustCompile(`"(?i:traceID|resourceSpans|callCount)"` + // a JSON key of a trace or graph
 			`|traces_service_graph_request_total` + // the metric of a service graph
 			`|(?:istio_requests_total|destination_workload)\b`), // a metric or label of Istio

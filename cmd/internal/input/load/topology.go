@@ -41,7 +41,7 @@ func (f *Files) WithMainFiles(format *Format, args []string) []string {
 // not apply to a format that is read as a stream.
 func (f *Files) ReadTopology(format *Format, files, args []string) (*topology.Topology, []model.Diagnostic, error) {
 	t, diagnostics, err := f.decodeTopology(format, files, args)
-	if t != nil || format.FolderExtensions == nil {
+	if t != nil || format.FolderExtensions == nil || format.Streams {
 		return t, diagnostics, err
 	}
 	var readable []string
@@ -66,14 +66,23 @@ func (f *Files) ReadTopology(format *Format, files, args []string) (*topology.To
 	}
 	if questions != nil {
 		if t, warnings, _ := f.decodeTopology(format, readable, args); t != nil {
-			t.Questions = append(t.Questions, questions...)
-			if t.Former != nil {
-				t.Former.Questions = append(t.Former.Questions, questions...)
-			}
-			return t, warnings, nil
+			return withQuestions(t, questions), warnings, nil
 		}
 	}
 	return nil, diagnostics, err
+}
+
+// withQuestions adds questions to t, which may be nil, and to its other readings. It returns t.
+func withQuestions(t *topology.Topology, questions []topology.Question) *topology.Topology {
+	if t == nil {
+		return nil
+	}
+	t.Questions = append(t.Questions, questions...)
+	withQuestions(t.Former, questions)
+	if read := t.ForEntry; read != nil {
+		t.ForEntry = func(name string) *topology.Topology { return withQuestions(read(name), questions) }
+	}
+	return t
 }
 
 // decodeTopology is like ReadTopology, but every file must be readable.

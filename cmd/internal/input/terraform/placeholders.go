@@ -31,6 +31,12 @@ func looksLikeStore(resourceType string) bool {
 	return (containsAny(words, databaseWords) || containsAny(words, cacheWords)) && endsIn(resourceType, serverWords)
 }
 
+// looksLikeBroker is like looksLikeStore, for other well-known software, as in google_managed_kafka_cluster.
+func looksLikeBroker(resourceType string) bool {
+	isStore := func(word string) bool { return topology.SoftwareOf(word, "").Agreement == topology.Majority }
+	return slices.ContainsFunc(topology.Words(resourceType), isStore) && endsIn(resourceType, serverWords)
+}
+
 // linkUnknownStores makes each part of a data store of an unknown type forward to the whole, so that it counts once.
 func (im *importer) linkUnknownStores(all []*tfconfig.Resource) {
 	for _, r := range all {

@@ -90,6 +90,9 @@ func (im *importer) addUnread(cloud *topology.Cloud, all []*tfconfig.Resource) {
 			ask(r, "no service has its address")
 		case n == nil && isUnknownStore:
 			ask(r, "nines cannot model its type")
+		case n == nil && looksLikeBroker(r.Type) && !wantedTypes[r.Type] && im.forwards[r] == nil:
+			ask(r, "nines cannot model its type")
+			cloud.Questions[len(cloud.Questions)-1].CanWait = true
 		case n == nil && slices.Contains(unsupported, r.Type):
 			ignore(r, "nines cannot model its type")
 		}

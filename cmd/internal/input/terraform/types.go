@@ -149,8 +149,8 @@ func kindOf(resourceType string) kind {
 }
 
 // isWanted reports whether the import reads a Terraform resource type, because some cloud provider's table lists it
-// or because it looks like a data store.
+// or because it looks like a data store or a broker.
 func isWanted(resourceType string) bool {
 	indexOnce.Do(indexTypes)
-	return wantedTypes[resourceType] || looksLikeStore(resourceType)
+	return wantedTypes[resourceType] || looksLikeStore(resourceType) || looksLikeBroker(resourceType)
 }

@@ -50,7 +50,7 @@ func withDetail(name, detail string) string {
 
 // Label returns the title of a service, component or failure domain, or its name if it has no title. The name follows
 // a title that something else has too, as in "RDS (orders)" or, for a copy, "Zone (az[2])". A replica has its number
-// instead, as in "Controller 2" or "Pod 2 in Storefront".
+// instead, as in "Controller 2" or "Pod 2 in Storefront", and all replicas are "Pod in Storefront".
 func (n *Names) Label(name string) string { return n.labelOf(name, "").String() }
 
 // Phrase is like Label, for a sentence. It quotes a title of several words, which could be read as part of the sentence.
@@ -108,12 +108,30 @@ func (n *Names) labelOf(name, title string) label {
 		}
 		return label{subject: parsed.String(), replica: declared}
 	}
+	if owner := ownerOf(declared); !isCopy && owner != "" && n.isShared(general, title) && n.isOnlyIn(owner, title) {
+		parsed.Declared = title + " in " + n.Label(owner)
+		return label{subject: parsed.String()}
+	}
 	parsed.Declared = title
 	l := label{subject: parsed.String()}
 	if isCopy || n.isShared(general, title) && !repeatsName {
 		l.name = declared
 	}
 	return l
+}
+
+// ownerOf returns the service or group in a name such as "web.pod", or "".
+func ownerOf(name string) string { return name[:max(0, strings.LastIndexByte(name, '.'))] }
+
+// isOnlyIn reports whether no more than one member of owner has the title.
+func (n *Names) isOnlyIn(owner, title string) bool {
+	members := 0
+	for name := range n.all[title] {
+		if name == owner || ownerOf(name) == owner {
+			members++
+		}
+	}
+	return members <= 1
 }
 
 // Event labels a failure, as in "Shop API (bad deploys)" or "Web server (web[1], failed undetected)".

@@ -1,0 +1,87 @@
+package compose
+
+import (
+	"cmp"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"nines/model"
+	"nines/model/encoding/topology"
+)
+
+// This file tells apart the programs that share an image, such as that of their language.
+
+var (
+	// script matches a file of code in a command.
+	script = regexp.MustCompile(`[\w./-]+\.(?:py|[cm]?js|ts|rb|php|pl|sh|jar|dll|go|exs)\b`)
+
+	// stateLocation matches the places in a container where replicas of one program differ: their data, logs, keys and
+	// configuration.
+	stateLocation = regexp.MustCompile(
+		`(?i)^/(etc|run|tmp|var/(lib|log|run))(/|$)|/\.|data|state|stor|upload|cache|/logs?\b|cert|ssl|tls|keys?\b|secret|conf`)
+)
+
+// codeOf returns a text that differs between services that run different code from one image. It has the scripts in the
+// command, the working directory, and the files and folders of the host that may hold code.
+func (r *decoder) codeOf(s *service) string {
+	workingDir := r.setting(s, "working_dir")
+	scripts := script.FindAllString(r.commandOf(s), -1)
+	code := slices.Clone(scripts)
+	for _, mount := range s.itemsAt("volumes", func(n projectNode) string { return n.Pos().String() }) {
+		source, target := r.mountPaths(mount)
+		target = path.Clean(target)
+		isRun := slices.ContainsFunc(scripts, func(file string) bool {
+			if !path.IsAbs(file) {
+				file = path.Join(workingDir, file)
+			}
+			return strings.HasPrefix(file+"/", target+"/")
+		})
+		isOnHost := strings.ContainsAny(source, "/.") // not the name of a volume
+		if target != "." && (isRun || isOnHost && !isConfigFile(source) && !stateLocation.MatchString(target)) {
+			code = append(code, path.Clean(source)+":"+target)
+		}
+	}
+	slices.Sort(code)
+	return strings.Join(code, " ") + " in " + path.Clean(workingDir)
+}
+
+// askAboutPrograms asks about each set of services that only their code keeps from being replicas.
+func (r *decoder) askAboutPrograms(g *grouping, keys map[*service][]string) {
+	alike := newGrouping(r.services)
+	firsts := map[string]*service{}
+	for _, s := range r.services {
+		if keys[s] == nil {
+			continue
+		}
+		callees := r.calleesOf(g, s)
+		for _, key := range keys[s] {
+			firsts[key+callees] = cmp.Or(firsts[key+callees], s)
+			alike.join(firsts[key+callees], s)
+		}
+	}
+	instances := map[int]int{}     // by set
+	programs := map[int][]string{} // by set: a name for each of its programs
+	isListed := map[int]bool{}     // by the sets of g
+	for _, s := range r.services {
+		instances[alike.find(s)] += s.Instances
+		if !isListed[g.find(s)] {
+			isListed[g.find(s)] = true
+			programs[alike.find(s)] = append(programs[alike.find(s)], s.Name)
+		}
+	}
+	for _, s := range r.services {
+		names := programs[alike.find(s)]
+		if len(names) < 2 {
+			continue
+		}
+		s.FormerInstances = instances[alike.find(s)]
+		if slices.Min(names) == s.Name {
+			claim := model.JoinNames(slices.Sorted(slices.Values(names))) + " are different programs, because they run different code"
+			q := topology.Assume(s.Name, claim, "give one of them the replicas of all, and let the callers need only that one.")
+			q.CanWait = true
+			r.result.Questions = append(r.result.Questions, q)
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package kubernetes
+
+import (
+	"slices"
+
+	"nines/model/encoding/topology"
+)
+
+// This file keeps the service that the user has chosen for the headline, and those that it calls.
+
+// forEntry is the topology.Topology.ForEntry of the objects of d.
+func (d *decoder) forEntry(name string) *topology.Topology {
+	p := d.poolByName[name]
+	isNamed := func(l topology.LeftOut) bool { return l.Name == name }
+	if (p == nil || !p.leftOut && !p.callsTools) && !slices.ContainsFunc(d.topology.LeftOut, isNamed) {
+		return nil
+	}
+	trial := d.again()
+	trial.entry = name
+	trial.topology.Ignored = slices.Clone(d.ignoredDocuments)
+	trial.ignoredDocuments = d.ignoredDocuments
+	trial.readObjects()
+	if trial.Failed {
+		return nil
+	}
+	return &trial.topology
+}
+
+// isEntry reports whether the user has chosen p, by its name or by that of a workload.
+func (d *decoder) isEntry(p *pool) bool {
+	isNamed := func(w *workload) bool { return w.name == d.entry }
+	return d.entry != "" && (p.Name == d.entry || slices.ContainsFunc(p.workloads, isNamed))
+}
+
+// keepEntry puts the chosen pool back into the model.
+func (d *decoder) keepEntry() {
+	for _, p := range d.pools {
+		if d.isEntry(p) && p.leftOut {
+			d.keep(p)
+		}
+	}
+}
+
+// keep puts p back into the model, where its settings are read like those of a tool that users call.
+func (d *decoder) keep(p *pool) {
+	p.leftOut = false
+	p.isKept = true
+	d.topology.LeftOut = slices.DeleteFunc(d.topology.LeftOut, func(l topology.LeftOut) bool {
+		return slices.ContainsFunc(p.workloads, func(w *workload) bool { return w.name == l.Name })
+	})
+}
+
+// keepCallee puts a pool back into the model if the chosen pool or a kept one calls it, and then marks the call as
+// doubtful. An application seldom waits for its telemetry, so its call must be one for requests.
+func (d *decoder) keepCallee(from, to *pool, call *topology.Call) {
+	if !to.leftOut {
+		return
+	}
+	software := to.workloads[0].software
+	isForRequests := call.Doubt == "" && !software.Optional
+	from.callsTools = from.callsTools || isForRequests
+	if from.isKept || isForRequests && d.isEntry(from) {
+		call.Doubt = "it would be left out (" + software.LeftOut + "), but " + d.entry + " leads to it"
+		d.keep(to)
+	}
+}

@@ -1,0 +1,50 @@
+package topology
+
+import "testing"
+
+// TestControllers checks that a partition survives no more failed brokers than the controllers among them do.
+func TestControllers(t *testing.T) {
+	const voters = "controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093"
+	for _, c := range []struct {
+		settings        string
+		brokers, needed int
+	}{
+		{"", 3, 1},
+		{"KAFKA_PROCESS_ROLES=broker,controller", 3, 2},
+		{"KAFKA_CFG_PROCESS_ROLES=controller, broker", 3, 2},
+		{"process.roles=broker,controller", 5, 1},
+		{"process.roles=broker,controller\n" + voters, 5, 2},
+		{"process.roles=broker,controller\ncontroller.quorum.voters=1@a:9093", 3, 3},
+		{voters, 3, 2},
+		{voters + "\nprocess.roles=broker", 3, 1},
+		{"# process.roles=broker,controller", 3, 1},
+	} {
+		var p Partition
+		p.Read("default.replication.factor=3\n" + c.settings)
+		if needed, replicas := p.Size(c.brokers); needed != c.needed || replicas != 3 {
+			t.Errorf("%+v: got %d of %d", c, needed, replicas)
+		}
+	}
+}
+
+// TestSentinels checks the quorum and the detection time of two sentinels.
+func TestSentinels(t *testing.T) {
+	for _, c := range []struct {
+		settings  string
+		instances int
+		downAfter float64
+	}{
+		{"", 3, 0},
+		{"sentinel monitor main db 6379 2\nsentinel down-after-milliseconds main 60000", 3, 60},
+		{"sentinel monitor main db 6379 3\nsentinel down-after-milliseconds main 60000", 1, 0},
+		{"# sentinel monitor main db 6379 3\ndown-after-milliseconds 1500", 3, 1.5},
+		{"REDIS_SENTINEL_QUORUM=3", 1, 0},
+		{"REDIS_SENTINEL_DOWN_AFTER_MILLISECONDS=5000", 3, 5},
+	} {
+		s := Service{Instances: 3}
+		canFailOver := s.ReadSentinels(2, c.settings)
+		if s.Instances != c.instances || canFailOver != (c.instances == 3) || s.DownAfter != c.downAfter {
+			t.Errorf("%+v: got %+v", c, s)
+		}
+	}
+}

@@ -1,0 +1,47 @@
+package topology
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// This file reads the settings of Redis Sentinel. Their meaning is from "High availability with Redis Sentinel" in the
+// documentation of Redis.
+
+// sentinelSetting matches the quorum or the milliseconds of down-after-milliseconds, as a line of sentinel.conf or as an
+// environment variable, outside a comment.
+var sentinelSetting = lazyRegexp(`(?im)^[ \t]*#.*` +
+	`|(?:sentinel[ \t]+monitor(?:[ \t]+\S+){3}[ \t]+|sentinel_quorum=)(\d{1,4})\b` +
+	`|(?:down-after-milliseconds[ \t]+(?:\S+[ \t]+)??|sentinel_down_after\w*=)(\d{1,9})\b`)
+
+// ReadSentinels applies the settings of the sentinels that watch s, and reports whether they can fail it over.
+// sentinels is the number that outlive its primary, which must be at least their quorum.
+// settings has their images, commands, variables and configuration files. Of several values, the highest counts.
+func (s *Service) ReadSentinels(sentinels int, settings string) (canFailOver bool) {
+	if s.Instances < 2 {
+		return true
+	}
+	quorum := 0
+	for _, m := range sentinelSetting().FindAllStringSubmatch(settings, -1) {
+		votes, _ := strconv.Atoi(m[1])
+		milliseconds, _ := strconv.Atoi(m[2])
+		quorum = max(quorum, votes)
+		s.DownAfter = max(s.DownAfter, float64(milliseconds)/1000)
+	}
+	if quorum == 0 && strings.Contains(settings, "bitnami") { // Redis has no default, but this image has.
+		quorum = 2
+	}
+	if quorum <= sentinels {
+		return true
+	}
+	if s.Remark != "" {
+		s.Remark += "; "
+	}
+	s.Remark += fmt.Sprintf("only the primary of %d replicas counts, because its sentinels cannot reach their quorum of %d",
+		s.Instances, quorum)
+	s.FormerInstances = s.Instances
+	s.Instances = 1
+	s.DownAfter = 0
+	return false
+}

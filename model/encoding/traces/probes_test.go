@@ -1,0 +1,41 @@
+package traces
+
+import (
+	"encoding/json"
+	"fmt"
+	"testing"
+)
+
+// TestProbes checks which root spans count as health checks.
+func TestProbes(t *testing.T) {
+	for _, c := range []struct {
+		name, key, value string
+		want             probeKind
+	}{
+		{name: "GET /healthz", want: certainProbe},
+		{name: "GET /health/", want: certainProbe},
+		{name: "/actuator/health/liveness", want: certainProbe},
+		{name: "grpc.health.v1.Health/Check", want: certainProbe},
+		{name: "GET", key: "url.path", value: "/readyz", want: certainProbe},
+		{name: "GET", key: "http.url", value: "http://10.0.0.1:80/health?full=1", want: certainProbe},
+		{name: "GET /", key: "user_agent.original", value: "kube-probe/1.30", want: certainProbe},
+		{name: "GET /", key: "http.user_agent", value: "ELB-HealthChecker/2.0", want: certainProbe},
+		{name: "GET /", key: "http.user_agent", value: "GoogleHC/1.0", want: certainProbe},
+		{name: "GET /ready", want: possibleProbe},
+		{name: "GET", key: "http.target", value: "/api/ping", want: possibleProbe},
+		{name: "GET /patients/{id}/health", want: possibleProbe},
+		{name: "GET /orders/{id}/status"},
+		{name: "GET", key: "http.url", value: "https://healthy.example.com/cart"},
+		{name: "GET /", key: "user_agent.original", value: "Mozilla/5.0"},
+	} {
+		attributes := json.RawMessage(fmt.Sprintf(`[{"key": %q, "value": {"stringValue": %q}}]`, c.key, c.value))
+		var s spanStore
+		s.add(s.intern("web"), &span{SpanID: "1", Name: c.name, Kind: "SERVER", Attributes: attributes})
+		s.add(s.intern("web"), &span{SpanID: "2", OperationName: c.name, Kind: "SERVER", Tags: attributes})
+		for x := range s.all {
+			if x.probe != c.want {
+				t.Errorf("%+v: got %d", c, x.probe)
+			}
+		}
+	}
+}
