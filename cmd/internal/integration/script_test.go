@@ -26,7 +26,7 @@ var slowScripts = strings.Fields(`
 	action action_submodule advice_causes advice_promises approximate_hangs approximate_timeouts approximations
 	chains check check_assumed check_drills check_unknowns checkpoint ci combined_features commandline defaultmodel
 	diff diff_against diff_placement exact_capacities explain explain-measures fit fit_agreement fixes foreign graph
-	health_check_depth import_gate import_questions import_upgrade improve incidents limits mission one_screen
+	health_check_depth import_evidence import_gate import_questions import_upgrade improve incidents limits mission one_screen
 	pictures_crowded pictures_lead plot plot_findings ranges recovery_time render replay report saved shard simulate
 	slo_windows summary sweep terraform time use workflows`)
 
