@@ -64,6 +64,7 @@ func decodeDeployment(t *testing.T, text string) *topology.Topology {
 
 // TestImportAccountsForEverything checks that a reference leaves a trace in the model, whatever the words in its names,
 // both in a first import and in an update. It must not reveal a password, or lead to a database with a similar name.
+// Only a hidden address may lead there, as an unconfirmed call.
 func TestImportAccountsForEverything(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	random := rand.New(rand.NewPCG(1, 2))
@@ -85,7 +86,8 @@ func TestImportAccountsForEverything(t *testing.T) {
 		updated, _ := draft.Update(draft.New(decodeDeployment(t, before)), top)
 		for _, text := range []string{string(draft.New(top)), string(updated)} {
 			isListed := strings.Contains(strings.ToLower(text), "qz") || strings.Contains(text, "] the command (")
-			if !isListed || strings.Contains(text, "hunter2") || needsAcme.MatchString(text) {
+			isHidden := !strings.Contains(file, value) && strings.Contains(text, "needs acme  # [unconfirmed]")
+			if !isListed || strings.Contains(text, "hunter2") || needsAcme.MatchString(text) && !isHidden {
 				t.Fatalf("the import of\n%s\ngives\n%s", file, text)
 			}
 		}

@@ -19,8 +19,8 @@ var (
 
 	// stateLocation matches the places in a container where replicas of one program differ: their data, logs, keys and
 	// configuration.
-	stateLocation = regexp.MustCompile(
-		`(?i)^/(etc|run|tmp|var/(lib|log|run))(/|$)|/\.|data|state|stor|upload|cache|/logs?\b|cert|ssl|tls|keys?\b|secret|conf`)
+	stateLocation = regexp.MustCompile(`(?i)^/(etc|run|var/(lib|run))(/|$)|/\.|` +
+		`(data|db|state|storage|upload|media|cache|\blog|tmp|cert|ssl|tls|key|secret|conf|config)s?(\.d)?(/|$)`)
 )
 
 // codeOf returns a text that differs between services that run different code from one image. It has the scripts in the

@@ -24,11 +24,11 @@ var (
 	possibleProbePaths = strings.Fields("alive heartbeat live metrics ping ready status up")
 
 	// probeAgents are parts of the user agents of health checks, as in "kube-probe/1.30" and "ELB-HealthChecker/2.0".
-	probeAgents = []string{"probe", "healthcheck", "health check", "health-check", "hc/", "envoy/hc"}
+	probeAgents = []string{"probe", "healthcheck", "health check", "health-check", "googlehc", "envoy/hc"}
 
 	// probeHints has a part of each of those words as JSON would have it, and is rare in other attributes.
 	probeHints = []string{
-		"ealth", "robe", "HC", "live", "read", "beat", "/metrics", "/ping", "/status", "/up",
+		"ealth", "robe", "HC", "/live", "/alive", "/read", "beat", "/metrics", "/ping", "/status", "/up",
 	}
 )
 

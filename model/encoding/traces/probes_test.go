@@ -26,7 +26,7 @@ func TestProbes(t *testing.T) {
 		{name: "GET /patients/{id}/health", want: possibleProbe},
 		{name: "GET /orders/{id}/status"},
 		{name: "GET", key: "http.url", value: "https://healthy.example.com/cart"},
-		{name: "GET /", key: "user_agent.original", value: "Mozilla/5.0"},
+		{name: "GET /", key: "user_agent.original", value: "AHC/2.1"},
 	} {
 		attributes := json.RawMessage(fmt.Sprintf(`[{"key": %q, "value": {"stringValue": %q}}]`, c.key, c.value))
 		var s spanStore

@@ -125,7 +125,8 @@ func (s *spanStore) findProfiles() {
 func (s *spanStore) requestOf(x *spanRecord) request {
 	outermost := x
 	for range maxSpanDepth {
-		if !s.profiles[x.service].isOutside {
+		wrapsServer := x.kind == internal && outermost.kind == server && s.sameService(x, outermost) // as middleware does
+		if !s.profiles[x.service].isOutside && !wrapsServer {
 			outermost = x
 		}
 		parent := s.parentOf(x)

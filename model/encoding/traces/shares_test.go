@@ -97,3 +97,22 @@ func TestCallbacks(t *testing.T) {
 		}
 	}
 }
+
+// TestSpanAroundServer checks that a span of middleware does not turn the request inside it into background work.
+func TestSpanAroundServer(t *testing.T) {
+	var resources []string
+	for i := range 200 {
+		request := resource("web", "server 2# 0", "client 3# 2# db")
+		if i%2 == 0 {
+			request = resource("web", "internal 1# 0", "server 2# 1#")
+		}
+		resources = append(resources, strings.ReplaceAll(request, "#", fmt.Sprintf("%03d", i)))
+	}
+	top, problems := Decode(topology.File{Data: []byte(`{"resourceSpans":[` + strings.Join(resources, ",") + "]}")})
+	if top == nil {
+		t.Fatal(problems)
+	}
+	if calls := top.Find("web").Calls; len(calls) != 1 || calls[0].Hits != 0.5 {
+		t.Errorf("got %v", calls)
+	}
+}
