@@ -78,6 +78,7 @@ type inquiry struct {
 	questions    []*Question
 	byDependency map[string]*Question
 	calleesOf    map[string]*Question // the questions of askForCalls, by the caller
+	aboutStore   map[string]*Question // the questions of askAboutHiddenStore, by the store
 	comment      *syntax.Comment      // the comment that is being read
 }
 
@@ -90,6 +91,7 @@ func (u *update) openQuestions(headline []string) []*Question {
 		imported:     map[string]bool{},
 		byDependency: map[string]*Question{},
 		calleesOf:    map[string]*Question{},
+		aboutStore:   map[string]*Question{},
 	}
 	for _, name := range slices.Concat(headline, u.servicesFromTop()) {
 		if in.isReachedService(name) {
@@ -155,7 +157,11 @@ func (in *inquiry) read(c *syntax.Comment) {
 		}
 		for _, needs := range in.needsOf(caller) {
 			for _, need := range needs.Items {
-				if name := in.codeOf(need); needs.EndPos.Line == c.Pos.Line && isPlainNeed(need) {
+				switch name := in.codeOf(need); {
+				case needs.EndPos.Line != c.Pos.Line || !isPlainNeed(need):
+				case strings.HasSuffix(text, hiddenDoubt):
+					in.askAboutHiddenStore(caller, name, text)
+				default:
 					text := fmt.Sprintf("Does %s work while %s is down? The call is unconfirmed: %s.", caller, name, text)
 					in.askToSoften(AboutCall, text, []string{caller}, name)
 				}

@@ -2,6 +2,7 @@ package draft
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,6 +11,9 @@ import (
 )
 
 // This file connects a setting whose address is hidden with the only store in the files that fits it and has no caller.
+
+// hiddenDoubt ends the comment of such a call. It is read again, so it must never change.
+const hiddenDoubt = " may hide its address, and nothing else calls it"
 
 // storeTest returns the test for the stores to which a setting can lead, or nil if its name suggests no store. MYSQL_URL
 // needs that software or a compatible one, while DATABASE_URL can lead to any database.
@@ -82,7 +86,7 @@ func (u *update) withHiddenStores(t *topology.Topology, o *outline) (_ *topology
 		caller.Calls = append(caller.Calls, topology.Call{
 			To:     stores[0].Name,
 			Source: hint.Subject,
-			Doubt:  hint.Subject + " may hide its address, and nothing else calls it",
+			Doubt:  hint.Subject + hiddenDoubt,
 		})
 		if !settingsFile.MatchString(hint.Subject) { // a file can hide more than one address
 			t.Questions = slices.DeleteFunc(t.Questions, func(q topology.Question) bool { return q == hint.Question })
@@ -107,6 +111,23 @@ func (u *update) hasAnswered(o *outline, hint databaseHint, store string) bool {
 	key := noteKey(o.noteFor(hint.Question))
 	isOpen := slices.ContainsFunc(u.notes(), func(c *syntax.Comment) bool { return noteKey(c.Text) == key })
 	return slices.Contains(u.record.notes, key) && !isOpen
+}
+
+// askAboutHiddenStore asks whether a service needs the store that withHiddenStores gave it. All callers of a store share
+// one question.
+func (in *inquiry) askAboutHiddenStore(caller, store, doubt string) {
+	q := in.aboutStore[store]
+	if q == nil {
+		q = &Question{Topic: AboutCall}
+		q.Trial = func() []byte { return in.softened(q.callers, store) }
+		in.aboutStore[store] = q
+		in.ask(q)
+	} else {
+		q.Lines = append(q.Lines, in.comment.Pos.Line)
+	}
+	q.callers = append(q.callers, caller)
+	q.Text = fmt.Sprintf("Do the requests of %s need %s? The call is unconfirmed: %s.", listOf(q.callers), store, doubt)
+	q.Steps = []Step{{Action: "If not, replace its `needs` line with the real dependency, or with", Lines: []string{"optional " + store}}}
 }
 
 // withoutPlaceholder returns the model without the placeholder for a database, if nothing refers to it any more and it

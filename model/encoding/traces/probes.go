@@ -26,6 +26,9 @@ var (
 	// probeAgents are parts of the user agents of health checks, as in "kube-probe/1.30" and "ELB-HealthChecker/2.0".
 	probeAgents = []string{"probe", "healthcheck", "health check", "health-check", "googlehc", "envoy/hc"}
 
+	// probeTags are the tags that probeOf reads.
+	probeTags = strings.Fields("url.path http.target http.path http.route http.url user_agent.original http.user_agent user_agent")
+
 	// probeHints has a part of each of those words as JSON would have it, and is rare in other attributes.
 	probeHints = []string{
 		"ealth", "robe", "HC", "/live", "/alive", "/read", "beat", "/metrics", "/ping", "/status", "/up",
@@ -49,6 +52,9 @@ func probeOf(name string, tag map[string]string) probeKind {
 
 // probeAt judges a path, a URL or the name of a gRPC method.
 func probeAt(path string) probeKind {
+	if path == "" {
+		return noProbe
+	}
 	path, _, _ = strings.Cut(strings.ToLower(path), "?")
 	if _, rest, isURL := strings.Cut(path, "://"); isURL {
 		_, path, _ = strings.Cut(rest, "/")

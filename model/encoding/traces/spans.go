@@ -42,15 +42,14 @@ type tags = json.RawMessage
 var usedTags = []string{
 	"span.kind", "error", "otel.status_code", "service.namespace", "service.peer.name", "service.peer.namespace",
 	"peer.service", "db.system", "db.system.name", "messaging.system", "server.address", "net.peer.name", "node_id",
-	"url.path", "http.target", "http.path", "http.route", "http.url", "user_agent.original", "http.user_agent", "user_agent",
 }
 
-// readTags returns the values in t by tag name. It keeps only the usedTags, such as "span.kind", and ignores malformed
-// tags.
-func readTags(t tags) map[string]string {
+// readTags returns the values in t by tag name. It keeps only the usedTags, such as "span.kind", and those that are
+// named in more. It ignores malformed tags.
+func readTags(t tags, more ...string) map[string]string {
 	found := map[string]string{}
 	set := func(name string, value json.RawMessage) {
-		if !slices.Contains(usedTags, name) {
+		if !slices.Contains(usedTags, name) && !slices.Contains(more, name) {
 			return
 		}
 		found[name] = tagText(value)
@@ -76,8 +75,15 @@ func readTags(t tags) map[string]string {
 
 // tagText returns the text of a tag's value, which has the form {"stringValue": "b"} or is a plain JSON value.
 func tagText(value json.RawMessage) string {
+	// Most values have no escapes or spaces, and need no decoder.
+	text, isCompact := bytes.CutPrefix(value, []byte(`{"stringValue":"`))
+	if end := bytes.IndexAny(text, `"\`); isCompact && end > 0 && text[end] == '"' {
+		return string(text[:end])
+	}
 	var typed struct{ StringValue string }
-	json.Unmarshal(value, &typed) // leaves the field empty for any other form
+	if bytes.HasPrefix(value, []byte("{")) {
+		json.Unmarshal(value, &typed) // leaves the field empty for any other form
+	}
 	if typed.StringValue != "" {
 		return typed.StringValue
 	}
@@ -217,13 +223,18 @@ func (s *spanStore) add(service int32, x *span) {
 	if destination := behindWaypoint(x); destination != "" {
 		service = s.intern(destination)
 	}
-	tag := map[string]string{}
+	parent := s.hashID(x.TraceID, x.parentID())
+	var ofProbes []string
+	if parent == noID {
+		ofProbes = probeTags
+	}
+	var tag map[string]string
 	if x.Tags != nil {
-		tag = readTags(x.Tags)
+		tag = readTags(x.Tags, ofProbes...)
 	}
 	record := spanRecord{
 		id:      s.hashID(x.TraceID, cmp.Or(x.SpanID, x.ID)),
-		parent:  s.hashID(x.TraceID, x.parentID()),
+		parent:  parent,
 		service: service,
 		trace:   shortHash(strings.TrimLeft(foldHex(x.TraceID), "0")),
 		label:   noPeer,
@@ -231,17 +242,17 @@ func (s *spanStore) add(service int32, x *span) {
 	}
 	// Decoding the attributes doubles the time per span, so do it only if they can name a peer or show a probe.
 	if x.Attributes != nil && record.kind.sends() {
-		tag = readTags(x.Attributes)
+		tag = readTags(x.Attributes, ofProbes...)
 	}
 	record.failed = spanFailed(x, tag)
 	name := cmp.Or(x.Name, x.OperationName)
 	if !record.kind.sends() {
 		record.label = int32(shortHash(name))
 	}
-	if record.parent == noID || record.kind == server {
-		if record.parent == noID && !record.kind.sends() && mayShowProbe(x.Attributes) {
-			tag = readTags(x.Attributes)
-		}
+	if parent == noID && !record.kind.sends() && mayShowProbe(x.Attributes) {
+		tag = readTags(x.Attributes, ofProbes...)
+	}
+	if parent == noID || record.kind == server {
 		record.probe = probeOf(name, tag)
 	}
 
