@@ -144,7 +144,11 @@ func (u *update) updateMix(b *block, s *topology.Service, hasChanged bool) {
 		}
 	}
 	mixed, _ := splitMix(unedited)
-	if old == nil && (mixed == nil || !hasChanged && !u.haveCommonDependency(mixed)) {
+	if old == nil && mixed == nil {
+		u.reportEditedShares(b, s)
+		return
+	}
+	if old == nil && !hasChanged && !u.haveCommonDependency(mixed) {
 		return
 	}
 	if len(calls) == 0 || len(old) == 1 && mixed != nil && mixMarker(u.mixCode(mixed)) == u.markerAfter(old[0]) {
@@ -164,7 +168,27 @@ func (u *update) updateMix(b *block, s *topology.Service, hasChanged bool) {
 	if mixed == nil {
 		u.report("The calls of %s no longer need a `mix`.", b.name)
 	} else {
-		u.report("%s now has `%s`.", b.name, strings.NewReplacer("(\n", "(", "\n)", ")", "\n", " ").Replace(u.mixCode(mixed)))
+		u.report("%s now has `%s`.", b.name, inOneLine(u.mixCode(mixed)))
+	}
+}
+
+// inOneLine returns the result of mixCode without its line breaks.
+func inOneLine(code string) string {
+	return strings.NewReplacer("(\n", "(", "\n)", ")", "\n", " ").Replace(code)
+}
+
+// reportEditedShares reports the mix of s if the user's edits keep it out of b, although separate shares are wrong there.
+func (u *update) reportEditedShares(b *block, s *topology.Service) {
+	hasShare := map[string]bool{}
+	for _, needs := range u.needsOf(b.name) {
+		for _, item := range needs.Items {
+			hasShare[u.codeOf(item.X)] = item.Hits != nil
+		}
+	}
+	calls := slices.DeleteFunc(u.declaredCalls(s), func(c *topology.Call) bool { return !hasShare[u.nameOf(c.To)] })
+	if mixed, _ := splitMix(calls); mixed != nil && u.haveCommonDependency(mixed) {
+		u.report("%s has `%s` in the traces, but you have edited these shares. The model's values were kept.",
+			b.name, inOneLine(u.mixCode(mixed)))
 	}
 }
 

@@ -139,7 +139,7 @@ func (u *update) updateDependencyList(
 	}
 	if kept != nil {
 		line := keyword + " " + strings.Join(kept, ", ")
-		if m.tag == tagUnconfirmed {
+		if m.tag == tagUnconfirmed || m.tag == tagObserved && !u.topology.Monitored {
 			line += "  " + u.commentsAfter(clause.Extent().EndPos.Offset)[0].Text
 		}
 		lines = slices.Insert(lines, 0, line)

@@ -270,6 +270,8 @@ func TestUpdateOfMix(t *testing.T) {
 		{"nothing in common", separate(routes(apart...)), apart, ""},
 		{"an edited share", strings.Replace(separate(routes(shared...)), "needs c hits 20%", "optional c", 1), shared,
 			"needs mix(62.5% a, 37.5% b) hits 80% "},
+		{"a line with a share that changes", separate(routes("40 web(a(db), c)", "40 web(b(db))", "20 web")),
+			[]string{"20 web(a(db), c)", "20 web(a(db))", "40 web(b(db))", "20 web"}, "needs mix(50% b, 25% a, 25% (a and c)) hits 80% "},
 		{"new shares", mixed, []string{"10 web(a(db))", "30 web(b(db))", "60 web(c(db))"}, "needs mix(60% c, 30% b, 10% a) "},
 		{"an edited mix", strings.Replace(mixed, "50% a, 30% b", "40% a, 40% b", 1), []string{"70 web(a(db))", "30 web(b(db))", "5 web(c(db))"}, ""},
 		{"a route that is missing", mixed, []string{"70 web(a(db))", "30 web(b(db))"}, "needs c hits 20% "},
@@ -283,6 +285,16 @@ func TestUpdateOfMix(t *testing.T) {
 			t.Errorf("%s: got %q in\n%s", c.name, changes, updated)
 		}
 		unavailabilities(t, updated)
+	}
+}
+
+// TestEditedShares checks that an update reports a mix that it cannot write.
+func TestEditedShares(t *testing.T) {
+	earlier := draft.New(record("all", "24 web(a(db), b(db))", "36 web(a(db))", "16 web(b(db))", "24 web").topology(t))
+	edited := strings.Replace(string(earlier), "a hits 60%", "a hits 55%", 1)
+	updated, changes := draft.Update([]byte(edited), record("all", "60 web(a(db))", "40 web(b(db))").topology(t))
+	if string(updated) != edited || len(changes) != 1 || !strings.Contains(changes[0], "`needs mix(60% a, 40% b)` in the traces") {
+		t.Errorf("got %q in\n%s", changes, updated)
 	}
 }
 

@@ -408,7 +408,7 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 		s.hasSpans[service] = service != ""
 		parent := s.parentOf(child)
 		isInner := parent != nil && s.sameService(parent, child)
-		if isInner && child.kind != consumer {
+		if isInner && !child.kind.receives() {
 			continue
 		}
 		request := s.requestOf(child)
