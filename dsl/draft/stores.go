@@ -127,7 +127,8 @@ func (in *inquiry) askAboutHiddenStore(caller, store, doubt string) {
 	}
 	q.callers = append(q.callers, caller)
 	q.Text = fmt.Sprintf("Do the requests of %s need %s? The call is unconfirmed: %s.", listOf(q.callers), store, doubt)
-	q.Steps = []Step{{Action: "If not, replace its `needs` line with the real dependency, or with", Lines: []string{"optional " + store}}}
+	const action = "If not, replace its `needs` line with the real dependency, or with"
+	q.Steps = []Step{{Action: action, Lines: []string{"optional " + store}}}
 }
 
 // withoutPlaceholder returns the model without the placeholder for a database, if nothing refers to it any more and it

@@ -78,7 +78,8 @@ func (r *decoder) askAboutPrograms(g *grouping, keys map[*service][]string) {
 		}
 		s.FormerInstances = instances[alike.find(s)]
 		if slices.Min(names) == s.Name {
-			claim := model.JoinNames(slices.Sorted(slices.Values(names))) + " are different programs, because they run different code"
+			slices.Sort(names)
+			claim := model.JoinNames(names) + " are different programs, because they run different code"
 			q := topology.Assume(s.Name, claim, "give one of them the replicas of all, and let the callers need only that one.")
 			q.CanWait = true
 			r.result.Questions = append(r.result.Questions, q)

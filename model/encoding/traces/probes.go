@@ -27,7 +27,8 @@ var (
 	probeAgents = []string{"probe", "healthcheck", "health check", "health-check", "googlehc", "envoy/hc"}
 
 	// probeTags are the tags that probeOf reads.
-	probeTags = strings.Fields("url.path http.target http.path http.route http.url user_agent.original http.user_agent user_agent")
+	probeTags = strings.Fields(`url.path http.target http.path http.route http.url
+		user_agent.original http.user_agent user_agent`)
 
 	// probeHints has a part of each of those words as JSON would have it, and is rare in other attributes.
 	probeHints = []string{
