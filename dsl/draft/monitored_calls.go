@@ -119,7 +119,7 @@ func (u *update) updateDependencyList(
 			strength += retryOption + retries
 		}
 		isImported := written == dependencyText(to, strength) && u.importedStrength(b, clause, to) == strength
-		hasNews := c != nil && (u.topology.Monitored || c.Hits > 0 && strengthOf(c) != strength)
+		hasNews := c != nil && (u.topology.Monitored || (c.Hits > 0 || u.isRefuted(clause, c)) && strengthOf(c) != strength)
 		// A period without evidence does not overrule an earlier measurement.
 		if hasNews && isImported && (c.Measured || m.tag != tagMeasured) {
 			lines = append(lines, u.monitoredLine(c))
@@ -139,7 +139,7 @@ func (u *update) updateDependencyList(
 	}
 	if kept != nil {
 		line := keyword + " " + strings.Join(kept, ", ")
-		if m.tag == tagUnconfirmed {
+		if m.tag == tagUnconfirmed || m.tag == tagObserved && !u.topology.Monitored {
 			line += "  " + u.commentsAfter(clause.Extent().EndPos.Offset)[0].Text
 		}
 		lines = slices.Insert(lines, 0, line)

@@ -72,9 +72,9 @@ func TestSharesBelowTheEntry(t *testing.T) {
 }
 
 // TestCallbacks checks that a callback is no further request. Each request to web calls cart, and every fourth has a
-// callback that calls db.
+// callback that calls db. After a message, the callback is part of a request to worker, and all of those call db.
 func TestCallbacks(t *testing.T) {
-	for kind, wantDB := range map[string]float64{"server": 0.25, "consumer": 0} {
+	for kind, wantDB := range map[string]float64{"server": 0.25, "consumer": 1} {
 		var resources []string
 		for i := range 200 {
 			request := resource("web", "server 1# 0", "client 2# 1#") + "," + resource("cart", "server 3# 2#")
@@ -95,5 +95,24 @@ func TestCallbacks(t *testing.T) {
 		if len(got) != 2 || got["cart"] != 1 || got["db"] != wantDB {
 			t.Errorf("%s: got %v", kind, got)
 		}
+	}
+}
+
+// TestSpanAroundServer checks that a span of middleware does not turn the request inside it into background work.
+func TestSpanAroundServer(t *testing.T) {
+	var resources []string
+	for i := range 200 {
+		request := resource("web", "server 2# 0", "client 3# 2# db")
+		if i%2 == 0 {
+			request = resource("web", "internal 1# 0", "server 2# 1#")
+		}
+		resources = append(resources, strings.ReplaceAll(request, "#", fmt.Sprintf("%03d", i)))
+	}
+	top, problems := Decode(topology.File{Data: []byte(`{"resourceSpans":[` + strings.Join(resources, ",") + "]}")})
+	if top == nil {
+		t.Fatal(problems)
+	}
+	if calls := top.Find("web").Calls; len(calls) != 1 || calls[0].Hits != 0.5 {
+		t.Errorf("got %v", calls)
 	}
 }

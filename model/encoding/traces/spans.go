@@ -44,12 +44,12 @@ var usedTags = []string{
 	"peer.service", "db.system", "db.system.name", "messaging.system", "server.address", "net.peer.name", "node_id",
 }
 
-// readTags returns the values in t by tag name. It keeps only the usedTags, such as "span.kind", and ignores malformed
-// tags.
-func readTags(t tags) map[string]string {
+// readTags returns the values in t by tag name. It keeps only the usedTags, such as "span.kind", and those that are
+// named in more. It ignores malformed tags.
+func readTags(t tags, more ...string) map[string]string {
 	found := map[string]string{}
 	set := func(name string, value json.RawMessage) {
-		if !slices.Contains(usedTags, name) {
+		if !slices.Contains(usedTags, name) && !slices.Contains(more, name) {
 			return
 		}
 		found[name] = tagText(value)
@@ -75,8 +75,15 @@ func readTags(t tags) map[string]string {
 
 // tagText returns the text of a tag's value, which has the form {"stringValue": "b"} or is a plain JSON value.
 func tagText(value json.RawMessage) string {
+	// Most values have no escapes or spaces, and need no decoder.
+	text, isCompact := bytes.CutPrefix(value, []byte(`{"stringValue":"`))
+	if end := bytes.IndexAny(text, `"\`); isCompact && end > 0 && text[end] == '"' {
+		return string(text[:end])
+	}
 	var typed struct{ StringValue string }
-	json.Unmarshal(value, &typed) // leaves the field empty for any other form
+	if bytes.HasPrefix(value, []byte("{")) {
+		json.Unmarshal(value, &typed) // leaves the field empty for any other form
+	}
 	if typed.StringValue != "" {
 		return typed.StringValue
 	}
@@ -87,11 +94,20 @@ func tagText(value json.RawMessage) string {
 type spanRecord struct {
 	id, parent uint64 // results of hashID, which can be noID
 	service    int32  // an index in spanStore.names
-	peer       int32  // the index in spanStore.names of the system that the span says it calls, or noPeer
-	kind       spanKind
-	failed     bool
-	toStore    bool // the peer is a database or a message broker
+	trace      uint32 // a hash of the ID of its trace
+
+	// For a span that sends, label is the index in spanStore.names of the system that it says it calls, or noPeer.
+	// For any other span, it is a hash of the name of its operation.
+	label int32
+
+	kind    spanKind
+	probe   probeKind
+	failed  bool
+	toStore bool // the peer is a database or a message broker
 }
+
+// hasPeer reports whether the label of x is the system that it calls.
+func (x *spanRecord) hasPeer() bool { return x.kind.sends() && x.label != noPeer }
 
 const (
 	noID   = 0  // the hash of a missing ID, such as the parent of a root span
@@ -144,6 +160,7 @@ type spanStore struct {
 	count  int               // the number of spans
 
 	hasSpans map[string]bool // the names of the services that have spans; set by countCalls
+	profiles []*profile      // by the index in names; set by countCalls
 }
 
 // shardOf returns the index of the shard that holds the spans with the given ID. That is the top byte of the ID.
@@ -178,6 +195,13 @@ func (s *spanStore) hashID(trace, id string) uint64 {
 	return max(h.Sum64(), noID+1)
 }
 
+// shortHash returns a 32-bit hash of a text.
+func shortHash(text string) uint32 {
+	h := fnv.New32a()
+	h.Write([]byte(text))
+	return h.Sum32()
+}
+
 // foldHex returns a hexadecimal ID in lower case. It keeps one in Base64, which ends in padding.
 func foldHex(id string) string {
 	if strings.HasSuffix(id, "=") {
@@ -199,23 +223,38 @@ func (s *spanStore) add(service int32, x *span) {
 	if destination := behindWaypoint(x); destination != "" {
 		service = s.intern(destination)
 	}
-	tag := map[string]string{}
+	parent := s.hashID(x.TraceID, x.parentID())
+	var ofProbes []string
+	if parent == noID {
+		ofProbes = probeTags
+	}
+	var tag map[string]string
 	if x.Tags != nil {
-		tag = readTags(x.Tags)
+		tag = readTags(x.Tags, ofProbes...)
 	}
 	record := spanRecord{
 		id:      s.hashID(x.TraceID, cmp.Or(x.SpanID, x.ID)),
-		parent:  s.hashID(x.TraceID, x.parentID()),
+		parent:  parent,
 		service: service,
-		peer:    noPeer,
+		trace:   shortHash(strings.TrimLeft(foldHex(x.TraceID), "0")),
+		label:   noPeer,
 		kind:    parseKind(cmp.Or[any](x.Kind, tag["span.kind"])),
 	}
-	// Decoding the attributes doubles the time per span, so do it only if they can name a peer.
+	// Decoding the attributes doubles the time per span, so do it only if they can name a peer or show a probe.
 	if x.Attributes != nil && record.kind.sends() {
-		tag = readTags(x.Attributes)
+		tag = readTags(x.Attributes, ofProbes...)
 	}
-
 	record.failed = spanFailed(x, tag)
+	name := cmp.Or(x.Name, x.OperationName)
+	if !record.kind.sends() {
+		record.label = int32(shortHash(name))
+	}
+	if parent == noID && !record.kind.sends() && mayShowProbe(x.Attributes) {
+		tag = readTags(x.Attributes, ofProbes...)
+	}
+	if parent == noID || record.kind == server {
+		record.probe = probeOf(name, tag)
+	}
 
 	system := cmp.Or(tag["db.system.name"], tag["db.system"], tag["messaging.system"])
 	record.toStore = system != ""
@@ -227,7 +266,7 @@ func (s *spanStore) add(service int32, x *span) {
 		peer = system
 	}
 	if peer != "" && record.kind.sends() {
-		record.peer = s.intern(peer)
+		record.label = s.intern(peer)
 	}
 	s.count++
 	list := &s.shards[shardOf(record.id)]
@@ -346,6 +385,7 @@ const severalServices = ""
 func (s *spanStore) countCalls(r *decoder, at model.Pos) {
 	firstNew := len(r.calls) // callBetween appends the new calls to this list
 	s.sortByID()
+	s.findProfiles()
 	answered, calleeOf := s.countAnswered(r, at)
 	s.countUnanswered(r, at, answered, calleeOf)
 
@@ -367,16 +407,20 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 		service := s.names[child.service]
 		s.hasSpans[service] = service != ""
 		parent := s.parentOf(child)
-		if s.startsRequest(child, parent) {
-			r.requests[service] = r.requests[service].with(s.originOf(child))
-		}
-		if parent == nil {
-			if child.parent == noID && child.kind == server && service != "" {
-				r.callBetween(at, untracedUser, service).countSpan(child.failed)
-			}
+		isInner := parent != nil && s.sameService(parent, child)
+		if isInner && !child.kind.receives() {
 			continue
 		}
-		if s.sameService(parent, child) {
+		request := s.requestOf(child)
+		r.requests[service] = r.requests[service].add(request)
+		if parent == nil && child.parent == noID && child.kind == server && service != "" {
+			c := r.callBetween(at, untracedUser, service)
+			c.countSpan(child.failed)
+			if child.probe == certainProbe {
+				c.probes++
+			}
+		}
+		if parent == nil || isInner {
 			continue
 		}
 		answered[parent.id] = true
@@ -389,12 +433,12 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 		c.countSpan(child.failed)
 		if child.kind != consumer {
 			c.direct = true // without a message broker
-			s.addRequestOf(c, parent)
+			c.addRequest(request, caller)
 		}
 
 		// If the client span names the address that it called, remember which service answered there.
-		if parent.peer != noPeer && parent.kind == client && !parent.toStore {
-			to := route{caller: caller, peer: s.names[parent.peer]}
+		if parent.hasPeer() && parent.kind == client && !parent.toStore {
+			to := route{caller: caller, peer: s.names[parent.label]}
 			if other, known := calleeOf[to]; known && other != service {
 				calleeOf[to] = severalServices
 			} else {
@@ -412,10 +456,10 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 // several services answered and the peer has no spans of its own, the call is only counted in r.ambiguousCalls.
 func (s *spanStore) countUnanswered(r *decoder, at model.Pos, answered map[uint64]bool, calleeOf map[route]string) {
 	for x := range s.all {
-		if x.peer == noPeer || answered[x.id] {
+		if !x.hasPeer() || answered[x.id] {
 			continue
 		}
-		service, peer := s.names[x.service], s.names[x.peer]
+		service, peer := s.names[x.service], s.names[x.label]
 		callee, known := calleeOf[route{caller: service, peer: peer}]
 		severalAnswered := known && callee == severalServices
 		if severalAnswered && !s.hasSpans[peer] {
@@ -426,7 +470,7 @@ func (s *spanStore) countUnanswered(r *decoder, at model.Pos, answered map[uint6
 			c.countSpan(x.failed)
 			if x.kind != producer {
 				c.direct = true
-				s.addRequestOf(c, x)
+				c.addRequest(s.requestOf(x), service)
 			}
 		}
 	}
