@@ -73,26 +73,6 @@ func (t *Text) importedFixes() []importedFix {
 	return t.imported
 }
 
-// LacksReplication reports whether a replica, such as db.pod[1], belongs to an imported service that keeps data, and whose
-// files show no replication. It reads the facts of the service's [import-settings] comment.
-func (t *Text) LacksReplication(replica string) bool {
-	t.parseFiles()
-	service, _, _ := strings.Cut(replica, ".")
-	for _, file := range t.trees {
-		for _, c := range file.Comments {
-			list, found := strings.CutPrefix(c.Text, "# [import-settings: "+service+"; ")
-			if !found {
-				continue
-			}
-			facts := strings.Split(strings.TrimSuffix(list, "]"), "; ")
-			has := func(fact string) bool { return slices.Contains(facts, fact) }
-			mayBeStore := has("no deploys") && !has("entry") // third-party software that users do not call
-			return (has("zonal") || mayBeStore) && !has("primary") && !has("majority") && !has("external")
-		}
-	}
-	return false
-}
-
 // isProviderTime reports whether the clause at one of the places uses a param that is marked [provider]. Only the cloud
 // provider can shorten such a time, so halving it is no fix.
 func (t *Text) isProviderTime(places []model.Pos) bool {

@@ -135,7 +135,7 @@ var mayImport = map[string][]string{
 
 	// No package of this group may import an engine, except as engineCallers says. None may import load, because the
 	// analysis also runs in browsers, which need no importers.
-	"cmd/internal/analyze":             {"dsl", "dsl/edit", "model", "cmd/internal/analyze/...", "cmd/internal/input/compiled", "cmd/internal/judge", "cmd/internal/words/..."},
+	"cmd/internal/analyze":             {"dsl", "dsl/edit", "dsl/syntax", "model", "cmd/internal/analyze/...", "cmd/internal/input/compiled", "cmd/internal/judge", "cmd/internal/words/..."},
 	"cmd/internal/analyze/answer":      {"model", "model/dist", "model/bdd", "model/markov", "cmd/internal/analyze/latency", "cmd/internal/judge", "cmd/internal/words/..."},
 	"cmd/internal/analyze/dials":       {"dsl", "dsl/edit", "dsl/syntax", "model", "cmd/internal/words/..."},
 	"cmd/internal/analyze/reach":       {"dsl/edit", "model", "cmd/internal/analyze/answer", "cmd/internal/analyze/dials", "cmd/internal/analyze/improve", "cmd/internal/judge", "cmd/internal/words/..."},

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/encoding/internal/sentinel"
 	"nines/model/encoding/topology"
 	"nines/model/encoding/yaml"
 )
@@ -128,7 +129,7 @@ func (d *decoder) addOperatedPool(o object, op operator) {
 	}
 	p.Replicate("", agreement, failsOver)
 	if o.kind == "RedisFailover" { // its operator sets the quorum
-		p.ReadSentinels(topology.MaxInstances, strings.Join(textsIn(tryGet(o.Node, "spec", "sentinel")), "\n"))
+		sentinel.Apply(&p.Service, topology.MaxInstances, strings.Join(textsIn(tryGet(o.Node, "spec", "sentinel")), "\n"))
 	}
 	if p.Title == topology.Kafka {
 		p.Partition = d.strimziPartition(o, p.Instances)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/encoding/internal/sentinel"
 	"nines/model/encoding/topology"
 	"nines/model/encoding/yaml"
 )
@@ -52,7 +53,7 @@ func (d *decoder) readSentinels(p *pool) {
 		command := settingsIn(c.Get("command")) + " " + settingsIn(c.Get("args"))
 		if strings.Contains(c.Get("name").Text()+" "+c.Get("image").Text()+" "+command, "sentinel") {
 			survivors := p.Instances - 1 // one is lost with the pod of the primary
-			if !p.ReadSentinels(survivors, strings.Join(d.settingsOf(w, c), "\n")) {
+			if !sentinel.Apply(&p.Service, survivors, strings.Join(d.settingsOf(w, c), "\n")) {
 				p.Agreement = topology.Independent
 			}
 		}

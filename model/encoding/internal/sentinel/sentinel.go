@@ -1,29 +1,34 @@
-package topology
+// Package sentinel reads the settings of Redis Sentinel for the importers. Their meaning is from "High availability with
+// Redis Sentinel" in the documentation of Redis.
+package sentinel
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
+	"sync"
+
+	"nines/model/encoding/topology"
 )
 
-// This file reads the settings of Redis Sentinel. Their meaning is from "High availability with Redis Sentinel" in the
-// documentation of Redis.
-
-// sentinelSetting matches the quorum or the milliseconds of down-after-milliseconds, as a line of sentinel.conf or as an
+// setting matches the quorum or the milliseconds of down-after-milliseconds, as a line of sentinel.conf or as an
 // environment variable, outside a comment.
-var sentinelSetting = lazyRegexp(`(?im)^[ \t]*#.*` +
-	`|(?:sentinel[ \t]+monitor(?:[ \t]+\S+){3}[ \t]+|sentinel_quorum=)(\d{1,4})\b` +
-	`|(?:down-after-milliseconds[ \t]+(?:\S+[ \t]+)??|sentinel_down_after\w*=)(\d{1,9})\b`)
+var setting = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?im)^[ \t]*#.*` +
+		`|(?:sentinel[ \t]+monitor(?:[ \t]+\S+){3}[ \t]+|sentinel_quorum=)(\d{1,4})\b` +
+		`|(?:down-after-milliseconds[ \t]+(?:\S+[ \t]+)??|sentinel_down_after\w*=)(\d{1,9})\b`)
+})
 
-// ReadSentinels applies the settings of the sentinels that watch s, and reports whether they can fail it over.
+// Apply applies the settings of the sentinels that watch s, and reports whether they can fail it over.
 // sentinels is the number that outlive its primary, which must be at least their quorum.
 // settings has their images, commands, variables and configuration files. Of several values, the highest counts.
-func (s *Service) ReadSentinels(sentinels int, settings string) (canFailOver bool) {
+func Apply(s *topology.Service, sentinels int, settings string) (canFailOver bool) {
 	if s.Instances < 2 {
 		return true
 	}
 	quorum := 0
-	for _, m := range sentinelSetting().FindAllStringSubmatch(settings, -1) {
+	for _, m := range setting().FindAllStringSubmatch(settings, -1) {
 		votes, _ := strconv.Atoi(m[1])
 		milliseconds, _ := strconv.Atoi(m[2])
 		quorum = max(quorum, votes)

@@ -1,0 +1,29 @@
+package sentinel
+
+import (
+	"testing"
+
+	"nines/model/encoding/topology"
+)
+
+// TestApply checks the quorum and the detection time of two sentinels.
+func TestApply(t *testing.T) {
+	for _, c := range []struct {
+		settings  string
+		instances int
+		downAfter float64
+	}{
+		{"", 3, 0},
+		{"sentinel monitor main db 6379 2\nsentinel down-after-milliseconds main 60000", 3, 60},
+		{"sentinel monitor main db 6379 3\nsentinel down-after-milliseconds main 60000", 1, 0},
+		{"# sentinel monitor main db 6379 3\ndown-after-milliseconds 1500", 3, 1.5},
+		{"REDIS_SENTINEL_QUORUM=3", 1, 0},
+		{"REDIS_SENTINEL_DOWN_AFTER_MILLISECONDS=5000", 3, 5},
+	} {
+		s := topology.Service{Instances: 3}
+		canFailOver := Apply(&s, 2, c.settings)
+		if s.Instances != c.instances || canFailOver != (c.instances == 3) || s.DownAfter != c.downAfter {
+			t.Errorf("%+v: got %+v", c, s)
+		}
+	}
+}
