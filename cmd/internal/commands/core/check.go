@@ -55,7 +55,7 @@ lists the SLOs that it cannot check, such as those for latency.
 
 "fix:" is a change that meets the requirement. "try first:" is the most helpful
 single change, but it may not be enough. It is marked "otherwise:" if a spare
-could do more. nines improve combines several changes.
+could do more. nines improve --meet-all combines several changes.
 
 Exit codes:
   0  every requirement is met
