@@ -536,7 +536,7 @@ func (im *Improved) ChangedModel(edits []model.Edit, destination string) ([]byte
 	if otherFiles != nil {
 		slices.Sort(otherFiles)
 		return nil, failure.Invalid(
-			"Exclude the components of other files with `--keep NAME`, or get the edits with `--format json`.",
+			"Add `--meet-all`, exclude the components of other files with `--keep NAME`, or get the edits with `--format json`.",
 			"`--write` saves only one file, but the plan also changes %s.", model.JoinNames(otherFiles))
 	}
 	// The paths in `use` statements are relative, so such a model must stay in its folder.

@@ -119,6 +119,11 @@ var missedDesigns = []missedDesign{
 			"service top { runs a x {8-10}  needs b }\nrequire top survives any component\nrequire top.cost <= 1000/mo",
 	},
 	{
+		name: "they do so within a limit that is met",
+		text: "component a { fails every 30d repair 20m costs 100/mo }\ncomponent b { fails every 90d repair 2h costs 300/mo }\n" +
+			"service top { runs a x 6  needs b }\nslo top 99.99%\nrequire top.cost <= {900-1100}/mo",
+	},
+	{
 		name: "the cheap way to one blocks the other",
 		text: "component a { fails every {90-120}d repair 1h costs 500/mo }\ncomponent b { fails every 9y repair 1m costs 100/mo }\n" +
 			"service top { runs b x 4  needs a }\nslo top 99.98%\nrequire top.cost <= 800/mo",

@@ -80,6 +80,8 @@ func TestEdits(t *testing.T) {
 		{source: pod + "service a { runs pod x 1 }", what: "number", want: "pod x 2"},
 		{source: pod + "service a { runs 2 of pod replicas 3 }", what: "number", want: "replicas 4"},
 		{source: "component pod[3] { fails every 30d repair 5m }\nsystem a = 2 of pod", what: "number", want: "pod[4]"},
+		{source: "component pod { fails every 30d repair 5m replicas 1 }\nservice a { runs pod }", what: "number", want: "replicas 2"},
+		{source: "component pod { fails every 30d repair 5m replicas 3 }\nquorum a { pod }" + needsA, what: "number", want: "replicas 4"},
 		{source: "component pod[3] { fails every 30d repair 5m }\nsystem a = all of pod", what: "number"},
 		{source: pod + "store a { pod x 1 read 1 write 1 }" + needsA, what: "number"},
 		{source: pod + "service a { needs all of pod x 2 }", what: "number"},

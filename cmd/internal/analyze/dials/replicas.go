@@ -19,9 +19,11 @@ func (f *Finder) addReplicas(m *syntax.Members, s syntax.Statement) {
 	}
 	size := sizes[0]
 	now := int(size.value)
+	at := m.Size.Extent().Pos.Offset
+	isArray := at < s.Extent().Pos.Offset || at > s.Extent().EndPos.Offset
 	newDial := func() *Dial {
 		kind := Kind{What: "number of " + syntax.Written(m.Part) + " replicas in", Rank: redundancy, MayHarm: true}
-		if at := m.Size.Extent().Pos.Offset; at < s.Extent().Pos.Offset || at > s.Extent().EndPos.Offset { // of an array
+		if isArray {
 			kind.What = "number of replicas of"
 		}
 		return &Dial{Kind: kind, Use: m.Size.Extent().ModelPos(), From: writeCount(now), site: size}
@@ -40,7 +42,7 @@ func (f *Finder) addReplicas(m *syntax.Members, s syntax.Statement) {
 		more.Counts = append(more.Counts, store.Read.Extent().ModelPos(), store.Write.Extent().ModelPos())
 	}
 	const mostAdded = 3 // or as many as there are
-	for n := now + 1; n <= now+max(mostAdded, now) && (now > 1 || f.mayGrow(m)); n++ {
+	for n := now + 1; n <= now+max(mostAdded, now) && (now > 1 || isArray || f.mayGrow(m)); n++ {
 		r := rungAt(n)
 		if isStore && !store.Fragments {
 			f.keepOverlap(&r, store, now, n)
@@ -80,16 +82,38 @@ func (f *Finder) addArray(c *syntax.Component) {
 		return
 	}
 	for _, s := range f.trees[c.Pos.Filename].Statements {
-		_, isStore := s.(*syntax.Store)
-		syntax.Structures(s, func(x syntax.Expr) {
-			m, ok := x.(*syntax.Members)
-			if ok && !isStore && m.Part != nil && m.Size == nil && (m.K != nil || m.Word == "any") && f.lookUp(m.Part.Span) == name {
+		for _, m := range groupsIn(s) {
+			if m.Part != nil && m.Size == nil && f.lookUp(m.Part.Span) == name {
 				sized := *m
 				sized.Size = size
 				f.addReplicas(&sized, s)
 			}
-		})
+		}
 	}
+}
+
+// groupsIn returns the groups of a statement that need only some of their members.
+func groupsIn(s syntax.Statement) (groups []*syntax.Members) {
+	if _, isStore := s.(*syntax.Store); isStore {
+		return nil
+	}
+	eachNode(s, func(n syntax.Node) {
+		switch n := n.(type) {
+		case *syntax.Runs:
+			groups = append(groups, n.Members)
+		case *syntax.Quorum:
+			groups = append(groups, n.Members)
+		case *syntax.Vote:
+			groups = append(groups, n.Members)
+		case *syntax.BFT:
+			groups = append(groups, n.Members)
+		case *syntax.Members:
+			if (n.K != nil || n.Word == "any") && !slices.Contains(groups, n) {
+				groups = append(groups, n)
+			}
+		}
+	})
+	return groups
 }
 
 // neededOf returns how many replicas must stay besides a spare. It is the whole size if that is unknown.

@@ -118,8 +118,12 @@ func (s *search) startingSteps() (steps plan) {
 func (s *search) meetAll(steps plan, requirements []*model.Requirement) (_ plan, unmet []*model.Requirement) {
 	s.goals = nil
 	for _, q := range requirements {
-		s.allowMoreWork()
-		if grown, found := s.grow(steps, q, s.allowed(q), s.guarded(), usedFile); found {
+		grown, found := s.meetInTurn(steps, []*model.Requirement{q}, s.guarded())
+		isMoney := func(limit *model.Requirement) bool { return judge.IsMoney(limit.Measure) }
+		if limits := lists.Filter(s.guarded(), isMoney); !found && limits != nil { // Spend more, and then save elsewhere.
+			grown, found = s.meetInTurn(steps, slices.Insert(limits, 0, q), slices.DeleteFunc(s.guarded(), isMoney))
+		}
+		if found {
 			steps = grown
 			s.goals = append(s.goals, q)
 		} else if s.statusBefore(q) == model.Fail {
@@ -127,6 +131,17 @@ func (s *search) meetAll(steps plan, requirements []*model.Requirement) (_ plan,
 		}
 	}
 	return steps, unmet
+}
+
+// meetInTurn adds the steps for each requirement, without breaking the earlier ones or the guarded ones.
+func (s *search) meetInTurn(steps plan, requirements, guarded []*model.Requirement) (_ plan, found bool) {
+	for i, q := range requirements {
+		s.allowMoreWork()
+		if steps, found = s.grow(steps, q, s.allowed(q), slices.Concat(guarded, requirements[:i]), usedFile); !found {
+			return nil, false
+		}
+	}
+	return steps, true
 }
 
 // guarded returns the requirements that a further step must not break.
