@@ -58,7 +58,10 @@ func (d *drafter) patches() []advice.Patch {
 			patches = append(patches, d.patch(s, s.Setting, model.OneMore, folder))
 		}
 		if s.Restart != nil {
-			patches = append(patches, d.patch(s, s.Restart, model.Automate, folder))
+			restarted := *s // as this model reads it, which may differ from the files
+			restarted.StaysDown = false
+			restart := &topology.Setting{Text: s.Restart.Text, File: s.Restart.File, Service: &restarted}
+			patches = append(patches, d.patch(s, restart, model.Automate, folder))
 		}
 	}
 	return patches
@@ -70,6 +73,7 @@ func (d *drafter) patch(s *topology.Service, setting *topology.Setting, change m
 	changed.Name = s.Name
 	changed.Needed = s.Needed
 	changed.Readiness = s.Readiness
+	changed.DownAfter = s.DownAfter
 	changed.Calls = s.Calls // an update may have renamed the callees
 	file := ""
 	if hasFile(setting) {

@@ -165,7 +165,7 @@ func (u *update) handleRemoved() {
 		if b == nil {
 			continue
 		}
-		if caller == unknownDatabase && u.hasUnknownDatabase() { // see withoutPlaceholder
+		if caller == unknownDatabase && u.hasUneditedPlaceholder() { // see withoutPlaceholder
 			continue
 		}
 		if calleesNow[caller] == nil {

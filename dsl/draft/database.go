@@ -119,6 +119,7 @@ func (u *update) withUnknownDatabase(t *topology.Topology, o *outline, unfitted 
 			hints = append(hints, hint)
 		}
 	}
+	hints = append(hints, u.formerFileHints(o, hints)...)
 	if hints == nil || predatesQuestions || !t.Platform.Counts() || t.Find(unknownDatabase) != nil {
 		return t
 	}

@@ -370,13 +370,17 @@ func hasDeploys(s topology.Service) bool {
 	return !s.External && s.Title == "" && !topology.SoftwareOf(s.Name, noImage).Store
 }
 
+// externalText returns the declaration of an external service.
+func externalText(name, title, availability string) string {
+	return fmt.Sprintf("component %s %s { availability %s repair 1h }", name, quoted(title), availability)
+}
+
 // declaration returns the model text for a service: a `service`, a `quorum`, or both. An external service is declared
 // as a component in d.otherComponents instead, and the result is "".
 func (d *drafter) declaration(s *topology.Service) string {
 	name := d.nameOf(s.Name)
 	if s.External && !d.topology.Monitored { // only a service has results to compare with its metrics
-		d.declareOnce(&d.otherComponents, name, fmt.Sprintf("component %s %s { availability %s repair 1h }%s",
-			name, quoted(cmp.Or(s.Title, s.Name)), d.param("managed"), trailingComment(s.Remark)))
+		d.declareOnce(&d.otherComponents, name, externalText(name, cmp.Or(s.Title, s.Name), d.param("managed"))+trailingComment(s.Remark))
 		return ""
 	}
 	size := max(s.Instances, 1)

@@ -39,6 +39,8 @@ type outline struct {
 	hosts     []topology.Question // the settings with hosts that the files do not define, as unread items
 	ignored   []topology.Ignored
 	nameOf    func(inFiles string) string
+
+	usedByTools map[string]bool // by name in the files: the stores in which a left-out service may keep its own data
 }
 
 // A member is a service, data store or product, with the names that the model uses.
@@ -58,7 +60,19 @@ type member struct {
 // outline returns the outline of the topology.
 func (d *drafter) outline() *outline {
 	t := d.topology
-	o := &outline{headline: t.Headline, questions: t.Questions, ignored: t.Ignored, nameOf: d.nameOf}
+	o := &outline{headline: t.Headline, questions: t.Questions, nameOf: d.nameOf, usedByTools: map[string]bool{}}
+	isLeftOut := map[topology.LeftOut]bool{}
+	for _, tool := range t.LeftOut {
+		isLeftOut[tool] = true
+	}
+	for _, item := range t.Ignored {
+		switch {
+		case !isLeftOut[topology.LeftOut{Name: item.Service, Why: item.Why}]:
+			o.ignored = append(o.ignored, item)
+		case item.Why != topology.Job && item.Why != topology.Operators: // These work on the data of others.
+			o.usedByTools[item.Name] = true
+		}
+	}
 	isController := map[string]bool{}
 	for _, s := range t.Services {
 		if slices.ContainsFunc(s.Merged, func(name string) bool { return name == t.Headline || nameFor(name) == t.Headline }) {

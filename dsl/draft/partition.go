@@ -43,7 +43,11 @@ func limitToPartition(s *topology.Service, name string) (questions []topology.Qu
 	s.Agreement = topology.InSync
 	s.Needed, s.Instances = p.Size(brokers)
 	size := fmt.Sprintf("`%d of` and `x %d`", s.Needed, s.Instances)
+	topic := topology.Partition{Replicas: p.Replicas}
+	_, factor := topic.Size(brokers)
+	areControllers := s.Instances != factor
 	switch {
+	case areControllers:
 	case p.Replicas == 0:
 		ask(fmt.Sprintf("the topics of %s have %d replicas, although the files give no replication factor and its default is 1",
 			name, s.Instances), "change its "+size+" to your min.insync.replicas and replication factor.")
@@ -58,26 +62,32 @@ func limitToPartition(s *topology.Service, name string) (questions []topology.Qu
 	if s.Remark != "" {
 		s.Remark += "; "
 	}
-	s.Remark += "one partition"
-	if p.Topic != "" {
-		s.Remark += " of the topic " + p.Topic
-	}
-	if p.Controllers > 0 && s.Instances > 1 {
-		s.Remark += ", which also needs a majority of the controllers"
-	}
+	s.Remark += partitionRemark(p, s.Instances, areControllers)
 	if s.Instances == 1 {
 		if !hasQuorum {
 			s.Agreement = topology.Independent
 		}
 		s.Spread = topology.Anywhere
-		s.Remark += ", whose replication factor is 1"
-	}
-	if s.Restart != nil {
-		restarted := *s
-		restarted.StaysDown = false
-		s.Restart = &topology.Setting{Text: s.Restart.Text, File: s.Restart.File, Service: &restarted}
 	}
 	return questions
+}
+
+// partitionRemark says what the replicas of a Kafka cluster stand for.
+func partitionRemark(p *topology.Partition, replicas int, areControllers bool) string {
+	if areControllers {
+		return "only the controllers, which survive fewer failures than a partition"
+	}
+	remark := "one partition"
+	if p.Topic != "" {
+		remark += " of the topic " + p.Topic
+	}
+	if replicas == 1 {
+		return remark + ", whose replication factor is 1"
+	}
+	if p.Controllers > 0 {
+		remark += ", which also needs a majority of the controllers"
+	}
+	return remark
 }
 
 // needsMajorityOf reports whether s is a partition that needs just a majority of the given number of replicas.

@@ -99,7 +99,8 @@ func (u *update) keepFailoverTime(s *topology.Service, name string) {
 // keepReferencedReplicas leaves s the replicas that an earlier release wrongly counted, if the correction would break a
 // reference to one of them.
 func (u *update) keepReferencedReplicas(s *topology.Service, was *recordedService) {
-	if was.instances != s.FormerInstances || s.Instances >= was.instances {
+	hasControllers := s.Partition != nil && s.Partition.Controllers > 0
+	if was.instances != s.FormerInstances && !hasControllers || s.Instances >= was.instances {
 		return
 	}
 	if !u.mayCorrect(was.name, "gives "+was.name+" only "+pluralize(s.Instances, "replica")) {

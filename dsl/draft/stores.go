@@ -13,21 +13,31 @@ import (
 // This file connects a setting whose address is hidden with the only store in the files that fits it and has no caller.
 
 // hiddenDoubt ends the comment of such a call. It is read again, so it must never change.
-const hiddenDoubt = " may hide its address, and nothing else calls it"
+const hiddenDoubt = " may hide its address, and no other application calls it"
+
+// family turns the title of some software into that of the software which it can replace.
+var family = strings.NewReplacer("MariaDB", "MySQL", "Valkey", "Redis", "OpenSearch", "Elasticsearch").Replace
+
+// familyOf returns the family of the software that s runs, or "" if that is unknown.
+func familyOf(s *topology.Service) string {
+	return family(cmp.Or(s.Title, topology.SoftwareOf(s.Name, "").Title))
+}
+
+// isGeneralDatabase reports whether a setting that names no software can lead to s. A search index needs to be named.
+func isGeneralDatabase(s *topology.Service) bool {
+	return s.IsDatabase() && familyOf(s) != "Elasticsearch"
+}
 
 // storeTest returns the test for the stores to which a setting can lead, or nil if its name suggests no store. MYSQL_URL
-// needs that software or a compatible one, while DATABASE_URL can lead to any database.
+// needs that software or a compatible one, while DATABASE_URL can lead to any general database.
 func storeTest(setting string) func(*topology.Service) bool {
-	family := strings.NewReplacer("MariaDB", "MySQL", "Valkey", "Redis", "OpenSearch", "Elasticsearch").Replace
 	for _, word := range slices.Concat(topology.Words(setting), strings.Fields(setting)) {
 		if software := topology.SoftwareOf(word, ""); software.Store && software.Title != "" {
-			return func(s *topology.Service) bool {
-				return family(cmp.Or(s.Title, topology.SoftwareOf(s.Name, "").Title)) == family(software.Title)
-			}
+			return func(s *topology.Service) bool { return familyOf(s) == family(software.Title) }
 		}
 	}
 	if hasWord(setting, (*topology.Service).IsDatabase) {
-		return (*topology.Service).IsDatabase
+		return isGeneralDatabase
 	}
 	return nil
 }
@@ -58,14 +68,15 @@ func (u *update) withHiddenStores(t *topology.Topology, o *outline) (_ *topology
 		s := &t.Services[i]
 		name := o.nameOf(s.Name)
 		byName[name] = s
-		if s.IsStore() && !s.External && callers[name] == nil {
+		isOfTool := o.usedByTools[s.Name] || slices.ContainsFunc(s.Merged, func(member string) bool { return o.usedByTools[member] })
+		if s.IsStore() && !s.External && callers[name] == nil && !isOfTool {
 			uncalled = append(uncalled, s)
 		}
 	}
 	for i, hint := range hints {
 		fits := storeTest(hint.Subject)
 		if fits == nil {
-			fits = (*topology.Service).IsDatabase
+			fits = isGeneralDatabase
 		}
 		stores := slices.DeleteFunc(slices.Clone(uncalled), func(s *topology.Service) bool { return !fits(s) })
 		caller := byName[hint.caller]
@@ -106,7 +117,7 @@ func (u *update) hasAnswered(o *outline, hint databaseHint, store string) bool {
 		return true
 	}
 	if was.hasCall(unknownDatabase) {
-		return !u.hasUnknownDatabase() || !u.hasDependency(u.find(hint.caller), unknownDatabase)
+		return !u.hasUneditedPlaceholder() || !u.hasDependency(u.find(hint.caller), unknownDatabase)
 	}
 	key := noteKey(o.noteFor(hint.Question))
 	isOpen := slices.ContainsFunc(u.notes(), func(c *syntax.Comment) bool { return noteKey(c.Text) == key })
@@ -131,10 +142,59 @@ func (in *inquiry) askAboutHiddenStore(caller, store, doubt string) {
 	q.Steps = []Step{{Action: action, Lines: []string{"optional " + store}}}
 }
 
+// hasUneditedPlaceholder reports whether the model has the placeholder as an import wrote it: its line, its param, its
+// open question and the dependencies on it, with no comment of the user's beside them.
+func (u *update) hasUneditedPlaceholder() bool {
+	b, param := u.find(unknownDatabase), u.find("managed")
+	if b == nil || param == nil {
+		return false
+	}
+	linesOf := func(b *block) string { // with the user's comments right above and below
+		at := b.statement.Extent()
+		from, to := u.lineStart(at.Pos.Offset), u.lineEnd(at.EndPos.Offset)
+		for _, c := range u.commentsIn(u.lineStart(max(from-1, 0)), u.lineEnd(u.nextLineStart(to))) {
+			if isBlank(u.text[u.lineStart(c.Pos.Offset):c.Pos.Offset]) && leadingMarker(c.Text).tag == "" {
+				from, to = min(from, c.Pos.Offset), max(to, c.EndPos.Offset)
+			}
+		}
+		return singleSpaced(string(u.text[from:to]))
+	}
+	remark, isGenerated := strings.CutPrefix(linesOf(b), externalText(unknownDatabase, unknownDatabaseTitle, "managed")+" # ")
+	repeatsRemark := func(c *syntax.Comment) bool { return strings.Contains(c.Text, unknownDatabase+" is "+remark+".") }
+	uses := 1 // its declaration
+	for _, s := range syntax.OfType[*syntax.Service](u.file.Statements) {
+		for _, needs := range syntax.OfType[*syntax.Needs](s.Clauses) {
+			isPlain := func(n *syntax.Need) bool { return u.codeOf(n) == unknownDatabase }
+			if slices.ContainsFunc(needs.Items, isPlain) && len(u.commentsAfter(needs.EndPos.Offset)) == 0 {
+				uses++
+			}
+		}
+	}
+	return isGenerated && slices.ContainsFunc(u.notes(), repeatsRemark) && u.wordCounts()[unknownDatabase] == uses &&
+		linesOf(param) == singleSpaced(assumptionNamed("managed").text())
+}
+
+// formerFileHints returns a hint for each caller of an edited placeholder that has none among hints, if some file is
+// unread. Earlier releases took such a file for one of every service, and the user has since described what it needs.
+func (u *update) formerFileHints(o *outline, hints []databaseHint) (former []databaseHint) {
+	file := slices.IndexFunc(o.questions, func(q topology.Question) bool { return databaseHint{Question: q}.isFile() })
+	if file < 0 || u.record.services[unknownDatabase] == nil || u.hasUneditedPlaceholder() {
+		return nil
+	}
+	for _, name := range o.withoutData() {
+		was := u.record.services[name]
+		hasHint := slices.ContainsFunc(hints, func(h databaseHint) bool { return h.caller == name })
+		if was != nil && was.hasCall(unknownDatabase) && !hasHint {
+			former = append(former, databaseHint{Question: o.questions[file], caller: name})
+		}
+	}
+	return former
+}
+
 // withoutPlaceholder returns the model without the placeholder for a database, if nothing refers to it any more and it
-// still has its default.
+// is unedited.
 func (u *update) withoutPlaceholder(text []byte) []byte {
-	if u.record.services[unknownDatabase] == nil || u.topology.Find(unknownDatabase) != nil || !u.hasUnknownDatabase() {
+	if u.record.services[unknownDatabase] == nil || u.topology.Find(unknownDatabase) != nil || !u.hasUneditedPlaceholder() {
 		return text
 	}
 	next := newUpdate(text)
@@ -143,9 +203,6 @@ func (u *update) withoutPlaceholder(text []byte) []byte {
 	}
 	at := next.find(unknownDatabase).statement.Extent()
 	from := next.lineStart(at.Pos.Offset)
-	if !isBlank(next.code[from:at.Pos.Offset]) || !isBlank(next.code[at.EndPos.Offset:next.lineEnd(at.EndPos.Offset)]) {
-		return text
-	}
 	next.deleteBytes(from, next.nextLineStart(at.EndPos.Offset))
 	for _, c := range next.file.Comments {
 		if m := leadingMarker(c.Text); m.tag == tagSettings && strings.HasPrefix(m.value, unknownDatabase+";") {

@@ -15,6 +15,7 @@ func (r *decoder) accountForSettings() {
 	unset := maps.Clone(r.unset)
 	for _, s := range r.services {
 		if s.leftOutReason != "" {
+			r.accountForTool(s)
 			continue
 		}
 		account := r.accountOf(s)
@@ -55,6 +56,20 @@ func (r *decoder) accountForSettings() {
 	}
 	for _, f := range r.unread {
 		topology.Account{Topology: &r.result, Service: f.service}.Ask("the file "+f.name, "it cannot be read: "+f.why)
+	}
+}
+
+// accountForTool lists the stores whose addresses are in the variables of s, which is left out.
+func (r *decoder) accountForTool(s *service) {
+	account := topology.Account{Topology: &r.result, Service: s.Name}
+	for _, v := range s.environment {
+		for _, a := range topology.Addresses(v.name, v.value) {
+			for _, to := range r.servicesAt(s, a) {
+				if to.isStore && a.For != topology.Mention {
+					account.Ignore(to.Name, s.leftOutReason)
+				}
+			}
+		}
 	}
 }
 

@@ -40,6 +40,18 @@ configs:
 		{"other code beside the data", `
   app1: {image: python, command: python /data/main.py, volumes: ["./orders:/data"]}
   app2: {image: python, command: python /data/main.py, volumes: ["./billing:/data"]}`, "app11 app21 ?"},
+		{"other applications of a server", `
+  app1: {image: tomcat, volumes: ["./a:/var/lib/tomcat/webapps"]}
+  app2: {image: tomcat, volumes: ["./b:/var/lib/tomcat/webapps"]}`, "app11 app21 ?"},
+		{"other mounts at the working directory", `
+  app1: {image: node, command: npm start, working_dir: /data, volumes: ["./a:/data"]}
+  app2: {image: node, command: npm start, working_dir: /data, volumes: ["./b:/data"]}`, "app11 app21 ?"},
+		{"other mounts where the command starts", `
+  app1: {image: node, command: sh -c "cd /shop && npm start", volumes: ["./a:/shop"]}
+  app2: {image: node, command: sh -c "cd /shop && npm start", volumes: ["./b:/shop"]}`, "app11 app21 ?"},
+		{"other folders below the code", `
+  app1: {image: app, working_dir: /app, volumes: ["./logs1:/app/output", "./n1:/app/files"]}
+  app2: {image: app, working_dir: /app, volumes: ["./logs2:/app/output", "./n2:/app/files"]}`, "app12 ?"},
 		{"other scripts", `
   app1: {image: app, command: node service1.js}
   app2: {image: app, command: node service2.js}`, "app11 app21 ?"},

@@ -4,16 +4,16 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// This file keeps the service that the user has chosen for the headline, and those that it calls.
+// This file keeps a tool that the user has chosen for the headline, and the tools that it calls.
 
 // forEntry returns the topology.Topology.ForEntry for the files that r has read.
 func (r *decoder) forEntry(opener Opener, files []topology.File) func(string) *topology.Topology {
-	matters := map[string]bool{}
+	isLeftOut := map[string]bool{}
 	for _, s := range r.services {
-		matters[s.Name] = s.leftOutReason != "" || s.callsTools
+		isLeftOut[s.Name] = s.leftOutReason != ""
 	}
 	return func(name string) *topology.Topology {
-		if !matters[name] {
+		if !isLeftOut[name] {
 			return nil
 		}
 		kept, _ := decodeFor(opener, files, name)
@@ -35,16 +35,11 @@ func (s *service) keep() {
 	s.Instances = max(s.Instances, 1)
 }
 
-// keepCallee puts a service back into the model if the chosen service or a kept one calls it, and then marks the call as
-// doubtful. An application seldom waits for its telemetry, so its call must be one for requests.
+// keepCallee puts a service back into the model if a kept one calls it, and then marks the call as doubtful. An
+// application keeps no tools, because it seldom waits for them.
 func (r *decoder) keepCallee(s, to *service, call *topology.Call) {
 	isStartOrder := call.Source == sourceDependsOn && to.leftOutReason == topology.Job
-	if to.leftOutReason == "" || to.Instances < 1 || isStartOrder {
-		return
-	}
-	isForRequests := call.Doubt == "" && !to.optional
-	s.callsTools = s.callsTools || isForRequests
-	if s.isKept || isForRequests && s.Name == r.entry {
+	if s.isKept && to.leftOutReason != "" && to.Instances > 0 && !isStartOrder {
 		call.Doubt = "it would be left out (" + to.leftOutReason + "), but " + r.entry + " leads to it"
 		to.keep()
 	}

@@ -17,29 +17,37 @@ var (
 	// script matches a file of code in a command.
 	script = regexp.MustCompile(`[\w./-]+\.(?:py|[cm]?js|ts|rb|php|pl|sh|jar|dll|go|exs)\b`)
 
-	// stateLocation matches the places in a container where replicas of one program differ: their data, logs, keys and
-	// configuration.
-	stateLocation = regexp.MustCompile(`(?i)^/(etc|run|var/(lib|run))(/|$)|/\.|` +
-		`(data|db|state|storage|upload|media|cache|\blog|tmp|cert|ssl|tls|key|secret|conf|config)s?(\.d)?(/|$)`)
+	// startPath matches a file that a command starts, or a folder that it changes to.
+	startPath = regexp.MustCompile(`(?:^|\bcd |&& )(\.?/[\w./-]+)`)
+
+	// codeLocation matches the places in a container where programs usually are.
+	codeLocation = regexp.MustCompile(`(?i)^/usr/src/[^/]+$|\.war$|/((web)?apps?|application|src|source|code|scripts|functions?|` +
+		`server|service|api|project|workspace|opt|srv|www|html|htdocs|dist|build|bin|deployments)$`)
 )
 
-// codeOf returns a text that differs between services that run different code from one image. It has the scripts in the
-// command, the working directory, and the files and folders of the host that may hold code.
+// codeOf returns a text that differs between services that may run different code from one image. It has the scripts in
+// the command, the working directory, and the mounts with a sign of code. Any other mount is taken for data.
 func (r *decoder) codeOf(s *service) string {
 	workingDir := r.setting(s, "working_dir")
-	scripts := script.FindAllString(r.commandOf(s), -1)
+	command := r.commandOf(s)
+	scripts := script.FindAllString(command, -1)
+	starts := []string{"."}
+	for _, m := range startPath.FindAllStringSubmatch(command, -1) {
+		starts = append(starts, m[1])
+	}
 	code := slices.Clone(scripts)
 	for _, mount := range s.itemsAt("volumes", func(n projectNode) string { return n.Pos().String() }) {
 		source, target := r.mountPaths(mount)
 		target = path.Clean(target)
-		isRun := slices.ContainsFunc(scripts, func(file string) bool {
+		isMounted := func(file string) bool {
 			if !path.IsAbs(file) {
 				file = path.Join(workingDir, file)
 			}
 			return strings.HasPrefix(file+"/", target+"/")
-		})
+		}
 		isOnHost := strings.ContainsAny(source, "/.") // not the name of a volume
-		if target != "." && (isRun || isOnHost && !isConfigFile(source) && !stateLocation.MatchString(target)) {
+		mayBeCode := slices.ContainsFunc(starts, isMounted) || codeLocation.MatchString(target) || script.MatchString(path.Base(target))
+		if target != "." && (slices.ContainsFunc(scripts, isMounted) || isOnHost && mayBeCode) {
 			code = append(code, path.Clean(source)+":"+target)
 		}
 	}
@@ -79,7 +87,7 @@ func (r *decoder) askAboutPrograms(g *grouping, keys map[*service][]string) {
 		s.FormerInstances = instances[alike.find(s)]
 		if slices.Min(names) == s.Name {
 			slices.Sort(names)
-			claim := model.JoinNames(names) + " are different programs, because they run different code"
+			claim := model.JoinNames(names) + " are different programs, because they may run different code"
 			q := topology.Assume(s.Name, claim, "give one of them the replicas of all, and let the callers need only that one.")
 			q.CanWait = true
 			r.result.Questions = append(r.result.Questions, q)

@@ -42,7 +42,6 @@ type service struct {
 	isTwin          bool               // only its likeness to another service suggests that it is a replica
 	leftOutReason   string             // why the model omits it, such as topology.Job; "" if requests may need it
 	inactiveStore   bool               // it is a data store whose profile is not active
-	callsTools      bool               // it sends requests to a service that is left out
 	isKept          bool               // it would be left out, but is the chosen entry or is called by that
 	code            string             // the result of codeOf, if it may be a twin
 	maybeJob        bool               // it is left out only because its name or command suggests a job

@@ -17,6 +17,7 @@ func (d *decoder) accountForSettings() {
 	listed := map[*config]bool{}
 	for _, w := range d.workloads {
 		if w.pool.leftOut {
+			d.accountForTool(w)
 			continue
 		}
 		account := d.accountOf(w)
@@ -49,6 +50,33 @@ func (d *decoder) accountForSettings() {
 			}
 			if volume.Get("nfs") != nil || volume.Get("csi") != nil {
 				account.Ask("the volume "+volume.Get("name").Text(), "its source is not in the files")
+			}
+		}
+	}
+}
+
+// accountForTool lists the stores whose addresses are in the settings of w, which is left out.
+func (d *decoder) accountForTool(w *workload) {
+	if w.software.LeftOut == "" {
+		return
+	}
+	account := topology.Account{Topology: &d.topology, Service: w.name}
+	env := environment{values: map[string]string{}, configs: d.configsOf(w, w.main)}
+	var addresses []topology.Address
+	for _, entry := range w.main.Get("env").Items() {
+		name := entry.Get("name").Text()
+		env.values[name], _ = d.valueOf(w, entry, env)
+		addresses = append(addresses, topology.Addresses(name, env.values[name])...)
+	}
+	for _, use := range env.configs {
+		for _, a := range use.addresses {
+			addresses = append(addresses, a.Address)
+		}
+	}
+	for _, a := range addresses {
+		for _, p := range d.resolve(a.Host, w.namespace) {
+			if p.IsStore() && a.For != topology.Mention {
+				account.Ignore(p.Name, w.software.LeftOut)
 			}
 		}
 	}

@@ -6,13 +6,13 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// This file keeps the service that the user has chosen for the headline, and those that it calls.
+// This file keeps a tool that the user has chosen for the headline, and the tools that it calls.
 
 // forEntry is the topology.Topology.ForEntry of the objects of d.
 func (d *decoder) forEntry(name string) *topology.Topology {
 	p := d.poolByName[name]
 	isNamed := func(l topology.LeftOut) bool { return l.Name == name }
-	if (p == nil || !p.leftOut && !p.callsTools) && !slices.ContainsFunc(d.topology.LeftOut, isNamed) {
+	if (p == nil || !p.leftOut) && !slices.ContainsFunc(d.topology.LeftOut, isNamed) {
 		return nil
 	}
 	trial := d.again()
@@ -50,17 +50,11 @@ func (d *decoder) keep(p *pool) {
 	})
 }
 
-// keepCallee puts a pool back into the model if the chosen pool or a kept one calls it, and then marks the call as
-// doubtful. An application seldom waits for its telemetry, so its call must be one for requests.
+// keepCallee puts a pool back into the model if a kept one calls it, and then marks the call as doubtful. An application
+// keeps no tools, because it seldom waits for them.
 func (d *decoder) keepCallee(from, to *pool, call *topology.Call) {
-	if !to.leftOut {
-		return
-	}
-	software := to.workloads[0].software
-	isForRequests := call.Doubt == "" && !software.Optional
-	from.callsTools = from.callsTools || isForRequests
-	if from.isKept || isForRequests && d.isEntry(from) {
-		call.Doubt = "it would be left out (" + software.LeftOut + "), but " + d.entry + " leads to it"
+	if from.isKept && to.leftOut {
+		call.Doubt = "it would be left out (" + to.workloads[0].software.LeftOut + "), but " + d.entry + " leads to it"
 		d.keep(to)
 	}
 }

@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -26,6 +27,20 @@ func TestReplicationNeedsEvidence(t *testing.T) {
 		top, _ := Decode(topology.File{Data: []byte(strings.Replace(text, "example/app", c.image, 1))})
 		if s := top.Services[0]; s.OwnDisks != c.isUnproven || s.Agreement != c.agreement || s.Instances != 3 {
 			t.Errorf("%+v: got %+v", c, s)
+		}
+	}
+}
+
+// TestSentinelsInPods checks that a store gets a question if too few sentinels outlive its primary.
+func TestSentinelsInPods(t *testing.T) {
+	for pods, want := range map[string]struct{ instances, questions int }{"2": {1, 1}, "3": {3, 0}} {
+		text := `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: redis}, spec: {replicas: ` + pods + `,
+  template: {spec: {containers: [{name: redis, image: redis},
+    {name: sentinel, image: bitnami/redis-sentinel, env: [{name: REDIS_SENTINEL_QUORUM, value: "2"}]}]}}}}`
+		top, _ := Decode(topology.File{Data: []byte(text)})
+		about := slices.DeleteFunc(top.Questions, func(q topology.Question) bool { return q.Service != "redis" })
+		if top.Services[0].Instances != want.instances || len(about) != want.questions {
+			t.Errorf("%s pods: got %d instances and %+v", pods, top.Services[0].Instances, about)
 		}
 	}
 }

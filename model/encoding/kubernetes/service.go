@@ -26,7 +26,6 @@ type pool struct {
 	count                countSetting   // the field that gives the number of pods of its first workload
 	fileOrder            int            // the index of its first workload in decoder.objects; external pools come last
 	leftOut              bool           // the model omits it, because no request needs it
-	callsTools           bool           // it sends requests to a pool that is left out
 	isKept               bool           // it would be left out, but is the chosen entry or is called by that
 	called               bool           // some pool calls it
 	healthChecks         int            // the number of addresses that it only uses for health checks
@@ -281,11 +280,11 @@ func (d *decoder) addPool(workloads []*workload, services []string) {
 	p.HasService = slices.ContainsFunc(services, func(name string) bool { return !isForMetrics(name) })
 	p.readPins()
 	p.readScheduling()
+	d.assignName(p, poolName(workloads, services))
 	d.readReplication(p)
 	if p.Instances == 1 {
 		p.Spread = topology.Anywhere
 	}
-	d.assignName(p, poolName(workloads, services))
 	d.pools = append(d.pools, p)
 }
 

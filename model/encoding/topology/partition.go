@@ -17,7 +17,7 @@ type Partition struct {
 	HasRacks bool   // the brokers know their racks, so they keep the replicas of a partition apart
 	Topic    string // the topic that has these settings, or "" for the defaults of the brokers
 
-	// Controllers is the number of the brokers that are also controllers, which can be MaxInstances for all of them.
+	// Controllers is the number of the controllers among the members, which can be MaxInstances for all of them.
 	// The cluster needs a majority of its controllers, as "KRaft" in the documentation of Kafka says.
 	Controllers int
 
@@ -65,8 +65,8 @@ func (p *Partition) Read(text string) {
 }
 
 // Size returns how many replicas p must have up, and how many it has on a number of brokers. If the factor is not
-// set, it assumes the usual three replicas, of which a majority must be up. A partition has no more spare replicas than
-// the controllers among the brokers have.
+// set, it assumes the usual three replicas, of which a majority must be up. If the controllers survive fewer failures
+// than the partition, it returns their majority and their number instead.
 func (p Partition) Size(brokers int) (needed, replicas int) {
 	const usualFactor = 3
 	replicas = min(cmp.Or(p.Replicas, usualFactor), brokers)
@@ -75,8 +75,8 @@ func (p Partition) Size(brokers int) (needed, replicas int) {
 		needed = replicas/2 + 1
 	}
 	needed = min(cmp.Or(p.InSync, needed), replicas)
-	if controllers := min(p.Controllers, brokers); controllers > 0 {
-		needed = max(needed, replicas-(controllers-1)/2)
+	if controllers := min(p.Controllers, brokers); controllers > 0 && (controllers-1)/2 < replicas-needed {
+		return controllers/2 + 1, controllers
 	}
 	return needed, replicas
 }

@@ -6,22 +6,24 @@ import "testing"
 func TestControllers(t *testing.T) {
 	const voters = "controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093"
 	for _, c := range []struct {
-		settings        string
-		brokers, needed int
+		settings                  string
+		brokers, needed, replicas int
 	}{
-		{"", 3, 1},
-		{"KAFKA_PROCESS_ROLES=broker,controller", 3, 2},
-		{"KAFKA_CFG_PROCESS_ROLES=controller, broker", 3, 2},
-		{"process.roles=broker,controller", 5, 1},
-		{"process.roles=broker,controller\n" + voters, 5, 2},
-		{"process.roles=broker,controller\ncontroller.quorum.voters=1@a:9093", 3, 3},
-		{voters, 3, 2},
-		{voters + "\nprocess.roles=broker", 3, 1},
-		{"# process.roles=broker,controller", 3, 1},
+		{"", 3, 1, 3},
+		{"KAFKA_PROCESS_ROLES=broker,controller", 3, 2, 3},
+		{"KAFKA_CFG_PROCESS_ROLES=controller, broker", 3, 2, 3},
+		{"process.roles=broker,controller", 5, 1, 3},
+		{"process.roles=broker,controller\n" + voters, 5, 2, 3},
+		{"process.roles=broker,controller\ncontroller.quorum.voters=1@a:9093", 3, 1, 1},
+		{"min.insync.replicas=3\ncontroller.quorum.voters=1@a:9093", 3, 3, 3},
+		{"process.roles=broker,controller", 4, 3, 4},
+		{voters, 3, 2, 3},
+		{voters + "\nprocess.roles=broker", 3, 1, 3},
+		{"# process.roles=broker,controller", 3, 1, 3},
 	} {
 		var p Partition
 		p.Read("default.replication.factor=3\n" + c.settings)
-		if needed, replicas := p.Size(c.brokers); needed != c.needed || replicas != 3 {
+		if needed, replicas := p.Size(c.brokers); needed != c.needed || replicas != c.replicas {
 			t.Errorf("%+v: got %d of %d", c, needed, replicas)
 		}
 	}

@@ -41,6 +41,7 @@ const (
 )
 
 // Ignored is an item that is not modeled and not worth a question, because requests probably do not need it.
+// A store that a LeftOut service calls is such an item, with the name and the reason of that service.
 type Ignored struct {
 	Service string // the name of the Service or Part that refers to it, or "" for a document
 	Name    string // a host, a resource or the name of a setting; never the value of a secret

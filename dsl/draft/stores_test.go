@@ -1,0 +1,142 @@
+package draft_test
+
+import (
+	"strings"
+	"testing"
+
+	"nines/dsl/draft"
+	"nines/model/encoding/compose"
+	"nines/model/encoding/kubernetes"
+	"nines/model/encoding/topology"
+)
+
+// decodeServices returns the topology of a Compose file with the given services.
+func decodeServices(t *testing.T, services string) *topology.Topology {
+	t.Helper()
+	top, diagnostics := compose.Decode(nil, topology.File{Name: "compose.yaml", Data: []byte("services:" + services)})
+	if top == nil {
+		t.Fatal(diagnostics)
+	}
+	return top
+}
+
+const (
+	webWithHiddenAddress = `
+  web: {image: web, ports: ["80:80"], environment: [DATABASE_URL]}`
+	uncalledPostgres = `
+  pg: {image: postgres}`
+)
+
+// TestEditsKeepThePlaceholder checks that a guess replaces the placeholder only as an import wrote it.
+func TestEditsKeepThePlaceholder(t *testing.T) {
+	original := string(draft.New(decodeServices(t, webWithHiddenAddress)))
+	top := decodeServices(t, webWithHiddenAddress+uncalledPostgres)
+	if updated, _ := draft.Update([]byte(original), top); strings.Contains(string(updated), "unknown-database") {
+		t.Errorf("an unedited placeholder stays:\n%s", updated)
+	}
+	for _, edit := range [][2]string{
+		{"managed repair 1h", "managed repair 7h"},
+		{`"Unknown database"`, `"Orders"`},
+		{"component unknown-database", "# Another team runs it.\ncomponent unknown-database"},
+		{"# a placeholder for", "# outside; a placeholder for"},
+		{"a value)\n", "a value), see the wiki\n"},
+		{"= 99.98%", "= 99.95%"},
+		{"(99.9% to", "(99% to"},
+		{"needs unknown-database", "needs unknown-database hits 50%"},
+		{"needs unknown-database", "needs unknown-database  # outside"},
+	} {
+		edited := strings.Replace(original, edit[0], edit[1], 1)
+		updated, _ := draft.Update([]byte(edited), top)
+		for _, want := range []string{edit[1], "needs unknown-database"} {
+			if !strings.Contains(string(updated), want) || strings.Contains(string(updated), "needs pg") {
+				t.Errorf("after the edit %q:\n%s", edit, updated)
+			}
+		}
+	}
+}
+
+// TestEditedPlaceholderOutlivesItsHint moves an unread file to another service, which is how a model of an earlier release
+// loses its hint.
+func TestEditedPlaceholderOutlivesItsHint(t *testing.T) {
+	const services = `
+  web: {image: web, ports: ["80:80"]}
+  worker: {image: worker, env_file: worker.env}`
+	earlier := decodeServices(t, services)
+	for i := range earlier.Questions {
+		earlier.Questions[i].Service = ""
+	}
+	for repair, isKept := range map[string]bool{"1h": false, "7h": true} {
+		text := strings.Replace(string(draft.New(earlier)), "managed repair 1h", "managed repair "+repair, 1)
+		updated, _ := draft.Update([]byte(text), decodeServices(t, services))
+		if strings.Contains(string(updated), "needs unknown-database") != isKept {
+			t.Errorf("with repair %s:\n%s", repair, updated)
+		}
+	}
+}
+
+// TestHiddenAddressSkipsOtherStores checks that it leads neither to a search index nor to the database of a tool.
+func TestHiddenAddressSkipsOtherStores(t *testing.T) {
+	for others, want := range map[string]string{
+		uncalledPostgres:                 "needs pg",
+		"\n  es: {image: elasticsearch}": "needs unknown-database",
+		uncalledPostgres + "\n  grafana: {image: grafana/grafana, environment: {GF_DATABASE_HOST: 'pg:5432'}}": "needs unknown-database",
+		uncalledPostgres + "\n  adminer: {image: adminer, environment: {DB_HOST: 'pg:5432'}}":                  "needs pg",
+	} {
+		text := string(draft.New(decodeServices(t, webWithHiddenAddress+others)))
+		if !strings.Contains(text, want) || strings.Contains(text, "[ignored") {
+			t.Errorf("want %s, and nothing ignored:\n%s", want, text)
+		}
+	}
+	top, _ := kubernetes.Decode(topology.File{Data: []byte(`
+--- {apiVersion: v1, kind: Pod, metadata: {name: web},
+  spec: {containers: [{image: web, env: [{name: DATABASE_URL, valueFrom: {secretKeyRef: {name: s, key: k}}}]}]}}
+--- {apiVersion: v1, kind: Pod, metadata: {name: grafana},
+  spec: {containers: [{image: grafana/grafana, env: [{name: GF_DATABASE_HOST, value: "pg:5432"}]}]}}
+--- {apiVersion: v1, kind: Pod, metadata: {name: pg, labels: {app: pg}}, spec: {containers: [{image: postgres}]}}
+--- {apiVersion: v1, kind: Service, metadata: {name: pg}, spec: {selector: {app: pg}}}`)})
+	if text := string(draft.New(top)); !strings.Contains(text, "needs unknown-database") {
+		t.Errorf("web gets the database of Grafana:\n%s", text)
+	}
+}
+
+// TestApplicationKeepsNoTools checks that the choice of an application for the headline gives it no dependency.
+func TestApplicationKeepsNoTools(t *testing.T) {
+	top := decodeServices(t, `
+  app: {image: app, environment: {ADMIN_URL: "http://adminer:8080"}}
+  adminer: {image: adminer}`)
+	top.Headline = "app"
+	if text := string(draft.New(top)); strings.Contains(text, "needs adminer") {
+		t.Errorf("got\n%s", text)
+	}
+}
+
+// TestLoneController checks that the only controller of Kafka is a single point, and that its brokers are not.
+func TestLoneController(t *testing.T) {
+	const services = `
+  kafka1: &broker {image: apache/kafka, environment: {KAFKA_DEFAULT_REPLICATION_FACTOR: 3, KAFKA_PROCESS_ROLES: broker}}
+  kafka2: *broker
+  kafka3: *broker`
+	const controller = `
+  kafka4: {image: apache/kafka, environment: {KAFKA_PROCESS_ROLES: controller}}`
+	top := decodeServices(t, services+controller)
+	if text := string(draft.New(top)); !strings.Contains(text, "1 of container-not-restarted x 1") {
+		t.Errorf("got\n%s", text)
+	}
+	referring := string(draft.New(decodeServices(t, services))) + "require kafka1 survives kafka1-members.container-not-restarted[3]\n"
+	if updated, _ := draft.Update([]byte(referring), top); strings.Contains(string(updated), " x 1") {
+		t.Errorf("a reference is broken, or advice removes brokers:\n%s", updated)
+	}
+}
+
+// TestAdviceKeepsTheFailover checks that a restart policy gets no credit for a detection time that the model does not use.
+func TestAdviceKeepsTheFailover(t *testing.T) {
+	const services = `
+  primary: {image: redis}
+  replica: {image: redis, command: redis-server --replicaof primary 6379}
+  sentinel: {image: bitnami/redis-sentinel, scale: 3, environment: [REDIS_MASTER_HOST=primary`
+	text := draft.New(decodeServices(t, services+"]}"))
+	updated, _ := draft.Update(text, decodeServices(t, services+", REDIS_SENTINEL_DOWN_AFTER_MILLISECONDS=5000]}"))
+	if string(updated) != string(text) || !strings.Contains(string(text), "repair failover") {
+		t.Errorf("got\n%s", updated)
+	}
+}
