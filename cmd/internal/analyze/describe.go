@@ -72,7 +72,7 @@ func (a *Analyzer) describeFix(rater *answer.Rater, fix *model.Improvement, all 
 	fix.AddsSpare = fix.AddsSpare || summary.AddsSpare(rater.System, *fix)
 	fix.Joins = joinedStandby(rater, *fix)
 	fix.NeedsReplication = fix.Change.Adds() && fix.Change != model.Fallback && fix.Settings() == nil &&
-		a.lacksReplication(fix.Subject.Name)
+		a.lacksReplication(append([]model.Event{fix.Subject}, fix.Affects...))
 	fix.Storm = ""
 	fix.Warnings = nil
 	if addedWarnings(rater, nil, all) == nil {
