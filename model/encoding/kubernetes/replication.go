@@ -55,7 +55,7 @@ func (d *decoder) readSentinels(p *pool) {
 			survivors := p.Instances - 1 // one is lost with the pod of the primary
 			if !sentinel.Apply(&p.Service, survivors, strings.Join(d.settingsOf(w, c), "\n")) {
 				p.Agreement = topology.Independent
-				d.topology.Assume(p.Name, p.Name+" has no failover, because the sentinels that outlive its primary are fewer than their quorum",
+				d.topology.Assume(p.Name, p.Name+" has no failover, because too few sentinels for a quorum outlive its primary",
 					"set its `replicas` to the number that you run, and import again with --update.")
 			}
 		}
