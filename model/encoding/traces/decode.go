@@ -144,6 +144,7 @@ func (r *decoder) errorf(at model.Pos, help, format string, args ...any) {
 func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 	r := newDecoder()
 	size := 0
+	var empty []topology.File
 	for _, file := range files {
 		text := stripComments(file.Data)
 		size += len(text)
@@ -152,8 +153,11 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 				"The files are larger than the limit of %d MiB.", maxBytes>>20)
 			return nil, r.Diagnostics
 		}
-		r.readFile(file, text)
+		if !r.readFile(file, text) {
+			empty = append(empty, file)
+		}
 	}
+	r.reportEmpty(empty)
 	// The spans of one trace can be in several files, so they are linked only now.
 	if r.spans.count > 0 && !r.Failed {
 		r.linkSpans(model.Pos{File: files[0].Name})
@@ -203,8 +207,9 @@ func (r *decoder) reachedFrom(entry string, short map[string]string) map[string]
 
 // readFile adds the calls and spans of a file to r. The text is the file's data without leading comments. A stream, or
 // text that starts with "{" or "[", is read as JSON. Any other text is read as Prometheus metrics. It reports an error
-// if the file is not UTF-8, is malformed, or has neither calls nor spans.
-func (r *decoder) readFile(file topology.File, text []byte) {
+// if the file is not UTF-8, is malformed, or is an error response. It returns false if the file only has no data.
+func (r *decoder) readFile(file topology.File, text []byte) bool {
+	r.apiError = ""
 	whole := model.Pos{File: file.Name}
 	callsBefore := r.callRecords
 	spansBefore := r.spans.count
@@ -212,7 +217,7 @@ func (r *decoder) readFile(file topology.File, text []byte) {
 	case file.Stream != nil:
 		r.readJSON(whole, file.Stream, func(int) model.Pos { return whole }) // a stream has no line numbers
 	case !utf8.Valid(text):
-		r.errorf(whole, "Export the data as JSON or as Prometheus text.", "The file is not UTF-8 text.")
+		r.errorf(whole, "Export the data as JSON or as Prometheus text.", "%s is not UTF-8 text.", nameAt(whole))
 	case len(start) > 0 && (start[0] == '{' || start[0] == '['):
 		if r.checkJSON(text, newLocator(file.Name, text)) {
 			r.readJSON(whole, bytes.NewReader(text), newLocator(file.Name, text))
@@ -222,17 +227,34 @@ func (r *decoder) readFile(file topology.File, text []byte) {
 	}
 
 	addedData := r.callRecords != callsBefore || r.spans.count != spansBefore
-	if r.Failed || addedData {
-		return
-	}
-	if r.apiError != "" {
+	if !r.Failed && !addedData && r.apiError != "" {
 		r.errorf(whole, "Fix the query and export the data again.",
-			"The file contains an error response instead of data: %.200s.", r.apiError)
-		return
+			"%s contains an error response instead of data: %.200s.", nameAt(whole), r.apiError)
 	}
+	return r.Failed || addedData
+}
+
+// nameAt returns the subject of a message about a whole file. A position without a line is not always shown.
+func nameAt(whole model.Pos) string { return cmp.Or(whole.File, "The file") }
+
+// reportEmpty reports the files that have neither calls nor spans. A folder may have such files beside its traces.
+func (r *decoder) reportEmpty(files []topology.File) {
 	const help = "Export JSON spans, Jaeger or Zipkin dependencies, or the metric " + totalMetric + " or " +
 		istioMetric + ", for a period that had traffic."
-	r.errorf(whole, help, "The file contains no calls between services.")
+	hasData := r.callRecords > 0 || r.spans.count > 0
+	var skipped []string
+	for _, file := range files {
+		if file.Implied && hasData {
+			skipped = append(skipped, file.Name)
+		} else if !r.Failed {
+			whole := model.Pos{File: file.Name}
+			r.errorf(whole, help, "%s contains no calls between services.", nameAt(whole))
+		}
+	}
+	if skipped != nil {
+		r.Report(model.Note, "N233", model.Pos{File: skipped[0]}, "",
+			"Files without calls between services were ignored: %.200s.", strings.Join(skipped, ", "))
+	}
 }
 
 // linkSpans counts the calls that the stored spans show. It reports an error if there are no calls at all, and a note

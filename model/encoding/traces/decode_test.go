@@ -123,16 +123,16 @@ func TestRefused(t *testing.T) {
 	}
 	metric := "\n  traces_service_graph_request_total{client=\"a\","
 	tests := []struct{ text, want string }{
-		{"", "f The file contains no calls between services."},
-		{"services: {}", "f The file contains no calls between services."},
-		{`{"data":[]}`, "f The file contains no calls between services."},
-		{`{"data":null}`, "f The file contains no calls between services."},
-		{`[]`, "f The file contains no calls between services."},
+		{"", "f f contains no calls between services."},
+		{"services: {}", "f f contains no calls between services."},
+		{`{"data":[]}`, "f f contains no calls between services."},
+		{`{"data":null}`, "f f contains no calls between services."},
+		{`[]`, "f f contains no calls between services."},
 		{`{"data":null,"total":0,"errors":[{"code":404,"msg":"trace not found"}]}`,
-			`f The file contains an error response instead of data: [{"code":404,"msg":"trace not found"}].`},
+			`f f contains an error response instead of data: [{"code":404,"msg":"trace not found"}].`},
 		{`{"status":"error","error":"parse error"}`,
-			`f The file contains an error response instead of data: "parse error".`},
-		{"\xff", "f The file is not UTF-8 text."},
+			`f f contains an error response instead of data: "parse error".`},
+		{"\xff", "f f is not UTF-8 text."},
 		{"{\n\"é\": x}", "f:2:6 This is not valid JSON: invalid character 'x' looking for beginning of value."},
 		{"[\n{", "f:2:1 This is not valid JSON: unexpected end of JSON input."},
 		{strings.Repeat("[", 1e6), "f:1:10001 This is not valid JSON: invalid character '[' exceeded max depth."},
@@ -216,6 +216,19 @@ func TestTruncatedStream(t *testing.T) {
 	for length := range len(whole) {
 		if decode(whole[:length]) != nil {
 			t.Errorf("%s is accepted", whole[:length])
+		}
+	}
+}
+
+// TestFilesWithoutCalls checks that only a folder may have such files, and only beside files with calls.
+func TestFilesWithoutCalls(t *testing.T) {
+	calls := topology.File{Name: "calls.json", Data: []byte(`[{"parent": "shop", "child": "cart", "callCount": 7}]`)}
+	other := topology.File{Name: "package.json", Data: []byte(`{"name": "shop"}`)}
+	found := topology.File{Name: other.Name, Data: other.Data, Implied: true}
+	for i, files := range [][]topology.File{{found, calls}, {other, calls}, {found}} {
+		top, problems := Decode(files...)
+		if (top != nil) != (i == 0) || len(problems) != 1 || !strings.Contains(fmt.Sprint(problems), other.Name) {
+			t.Errorf("case %d: got %v", i, problems)
 		}
 	}
 }

@@ -156,7 +156,7 @@ func (r *decoder) readJSON(whole model.Pos, text io.Reader, locate locator) {
 			err = io.ErrUnexpectedEOF
 		}
 		if err != nil {
-			r.errorf(whole, "", "This is not valid JSON: %v.", err)
+			r.errorf(whole, "", "%s is not valid JSON: %v.", nameAt(whole), err)
 		}
 	}
 }

@@ -2,9 +2,10 @@ package traces
 
 import (
 	"bytes"
-	"cmp"
+	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // This file recognizes the requests of health checks. They are frequent and call little, so they would lower every share.
@@ -14,26 +15,27 @@ type probeKind uint8
 
 const (
 	noProbe       probeKind = iota
-	possibleProbe           // users may call such a path too, so the shares must hold with and without it
+	possibleProbe           // users may call such a path too, so the shares must hold with and without each such request
 	certainProbe
 )
 
 var (
-	// probePaths are the ends of paths that only health checks use, and possibleProbePaths are those that they often use.
-	probePaths         = strings.Fields("healthz livez readyz healthcheck health-check health_check liveness readiness")
-	possibleProbePaths = strings.Fields("alive heartbeat live metrics ping ready status up")
+	// probers begin the user agents of programs that send nothing but health checks, and probePath matches the paths that
+	// are reserved for these. A mistake here would drop the requests of users, so neither has an everyday word.
+	probers   = []string{"kube-probe/", "elb-healthchecker/", "googlehc/", "envoy/hc", "consul health check"}
+	probePath = regexp.MustCompile(`^health([-_]?check)?$|(^|/)(healthz|livez|readyz)$|^actuator/health|grpc\.health\.`)
 
-	// probeAgents are parts of the user agents of health checks, as in "kube-probe/1.30" and "ELB-HealthChecker/2.0".
-	probeAgents = []string{"probe", "healthcheck", "health check", "health-check", "googlehc", "envoy/hc"}
+	// probeWords suggest a probe or a scrape, if they begin a word of the user agent or end a fixed path.
+	probeWords = strings.Fields(`alive exporter health heartbeat live liveness metrics monitor ping probe prometheus
+		readiness ready status up`)
 
-	// probeTags are the tags that probeOf reads.
-	probeTags = strings.Fields(`url.path http.target http.path http.route http.url
-		user_agent.original http.user_agent user_agent`)
+	pathTags  = strings.Fields("http.route url.path http.target http.path url.full http.url")
+	agentTags = strings.Fields("user_agent.original http.user_agent user_agent http.request.header.user-agent")
+	probeTags = slices.Concat(pathTags, agentTags)
 
 	// probeHints has a part of each of those words as JSON would have it, and is rare in other attributes.
-	probeHints = []string{
-		"ealth", "robe", "HC", "/live", "/alive", "/read", "beat", "/metrics", "/ping", "/status", "/up",
-	}
+	probeHints = strings.Fields(`ealth robe HC /live /alive /read beat /metrics /ping Ping /status Status /up Up
+		rometheus xporter onitor`)
 )
 
 // mayShowProbe reports whether it is worth decoding the attributes of a span to look for a probe.
@@ -43,12 +45,28 @@ func mayShowProbe(attributes tags) bool {
 
 // probeOf judges a span by its name, such as "GET /healthz", and by its decoded tags.
 func probeOf(name string, tag map[string]string) probeKind {
-	agent := strings.ToLower(cmp.Or(tag["user_agent.original"], tag["http.user_agent"], tag["user_agent"]))
-	if agent != "" && slices.ContainsFunc(probeAgents, func(part string) bool { return strings.Contains(agent, part) }) {
+	kind := probeAt(name[strings.LastIndexByte(name, ' ')+1:])
+	for _, key := range pathTags {
+		kind = max(kind, probeAt(tag[key]))
+	}
+	for _, key := range agentTags {
+		kind = max(kind, probeBy(tag[key]))
+	}
+	return kind
+}
+
+// probeBy judges a user agent.
+func probeBy(agent string) probeKind {
+	agent = strings.ToLower(agent)
+	if slices.ContainsFunc(probers, func(prober string) bool { return strings.HasPrefix(agent, prober) }) {
 		return certainProbe
 	}
-	path := cmp.Or(tag["url.path"], tag["http.target"], tag["http.path"], tag["http.route"], tag["http.url"])
-	return max(probeAt(name[strings.LastIndexByte(name, ' ')+1:]), probeAt(path))
+	for word := range strings.FieldsFuncSeq(agent, func(r rune) bool { return !unicode.IsLetter(r) }) {
+		if slices.ContainsFunc(probeWords, func(start string) bool { return strings.HasPrefix(word, start) }) {
+			return possibleProbe
+		}
+	}
+	return noProbe
 }
 
 // probeAt judges a path, a URL or the name of a gRPC method.
@@ -62,11 +80,30 @@ func probeAt(path string) probeKind {
 	}
 	path = strings.Trim(path, "/")
 	last := path[strings.LastIndexByte(path, '/')+1:]
+	isHealth := strings.Contains(path, "health")
 	switch {
-	case path == "health" || slices.Contains(probePaths, last) || strings.Contains(path, "grpc.health."):
+	case (isHealth || strings.HasSuffix(path, "z")) && probePath.MatchString(path): // The first tests only save time.
 		return certainProbe
-	case strings.Contains(path, "health") || slices.Contains(possibleProbePaths, last) && strings.Count(path, "/") < 2:
-		return possibleProbe // but not "/orders/7/status"
+	case isHealth || slices.Contains(probeWords, strings.TrimLeft(last, "_")) && !idInPath.MatchString(path):
+		return possibleProbe
 	}
 	return noProbe
+}
+
+// idInPath matches a path such as "orders/7/status" or "orders/{id}/status".
+var idInPath = regexp.MustCompile(`/[0-9{:<]`)
+
+// markForwardedProbes makes a possibleProbe of each span that waits for a probe. It may belong to a proxy that forwards
+// the probe, but also to a user's request that checks a dependency. The store must be sorted.
+func (s *spanStore) markForwardedProbes() {
+	for x := range s.all {
+		if x.probe == noProbe {
+			continue
+		}
+		parent := s.parentOf(x)
+		for x.kind != consumer && parent != nil && parent.probe == noProbe {
+			parent.probe = possibleProbe
+			x, parent = parent, s.parentOf(parent)
+		}
+	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestProbes checks which root spans count as health checks.
+// TestProbes checks which spans count as health checks.
 func TestProbes(t *testing.T) {
 	for _, c := range []struct {
 		name, key, value string
@@ -24,6 +24,15 @@ func TestProbes(t *testing.T) {
 		{name: "GET /ready", want: possibleProbe},
 		{name: "GET", key: "http.target", value: "/api/ping", want: possibleProbe},
 		{name: "GET /patients/{id}/health", want: possibleProbe},
+		{name: "GET /patients/{id}/healthcheck", want: possibleProbe},
+		{name: "POST /kyc/liveness", want: possibleProbe},
+		{name: "GET /api/v1/ping", want: possibleProbe},
+		{name: "GET /actuator/prometheus", want: possibleProbe},
+		{name: "GET /", key: "user_agent.original", value: "MyApp/1.0 (Probe42 Android)", want: possibleProbe},
+		{name: "GET /", key: "user_agent.original", value: "Blackbox Exporter/0.25", want: possibleProbe},
+		{name: "GET /", key: "http.request.header.user-agent", value: "kube-probe/1.30", want: certainProbe},
+		{name: "GET", key: "url.full", value: "http://web/healthz", want: certainProbe},
+		{name: "GET /", key: "user_agent.original", value: "Mozilla/5.0 (X11; Linux x86_64) Gecko/20100101 Firefox/128.0"},
 		{name: "GET /orders/{id}/status"},
 		{name: "GET", key: "http.url", value: "https://healthy.example.com/cart"},
 		{name: "GET /", key: "user_agent.original", value: "AHC/2.1"},
@@ -32,6 +41,7 @@ func TestProbes(t *testing.T) {
 		var s spanStore
 		s.add(s.intern("web"), &span{SpanID: "1", Name: c.name, Kind: "SERVER", Attributes: attributes})
 		s.add(s.intern("web"), &span{SpanID: "2", OperationName: c.name, Kind: "SERVER", Tags: attributes})
+		s.add(s.intern("web"), &span{SpanID: "3", ParentSpanID: "9", Name: c.name, Kind: "SERVER", Attributes: attributes})
 		for x := range s.all {
 			if x.probe != c.want {
 				t.Errorf("%+v: got %d", c, x.probe)

@@ -116,7 +116,7 @@ func tracedReach(nodes []*node, nodeOf func(origin) *node) map[*node]map[*node]f
 		arrived.compact()
 		for from, ids := range arrived {
 			entry := nodeOf(from)
-			if entry == nil || from.kind == background {
+			if entry == nil || from.kind == background || from.onlyDoubtful {
 				continue
 			}
 			// An export cuts off some traces, whose rest then seems to begin in the middle of the system.
@@ -127,7 +127,7 @@ func tracedReach(nodes []*node, nodeOf func(origin) *node) map[*node]map[*node]f
 			if traced[entry] == nil {
 				traced[entry] = map[*node]float64{}
 			}
-			traced[entry][n] = max(traced[entry][n], float64(len(ids))/float64(all))
+			traced[entry][n] = max(traced[entry][n], float64(len(ids))/float64(max(entry.requests.fewest(from, arrived), len(ids))))
 		}
 	}
 	return traced

@@ -17,15 +17,22 @@ type origin struct {
 	service   string
 	operation int32 // for byOperation: see spanRecord.label
 	kind      originKind
+
+	onlyDoubtful bool // the same group again, but only the requests that may be probes
+}
+
+// doubtful returns the origin for the requests of o that may be probes.
+func (o origin) doubtful() origin {
+	o.onlyDoubtful = true
+	return o
 }
 
 type originKind uint8
 
 const (
-	allRequests   originKind = iota // all that the service got from outside
-	withoutProbes                   // the same again, without those that may be probes
-	byOperation                     // some of them, if their spans do not tell them from background work
-	background                      // the work of the service for which no user waits
+	allRequests originKind = iota // all that the service got from outside
+	byOperation                   // some of them, if their spans do not tell them from background work
+	background                    // the work of the service for which no user waits
 )
 
 // A requestSet lists requests, possibly several times, by their origin. To save memory, it has only 32 bits of each ID.
@@ -57,23 +64,29 @@ func (set requestSet) compact() {
 	}
 }
 
-// total returns the number of requests, without those that are listed again as withoutProbes.
+// total returns the number of requests, without those that are listed again as doubtful.
 func (set requestSet) total() (n int) {
 	for from, ids := range set {
-		if from.kind != withoutProbes {
+		if !from.onlyDoubtful {
 			n += len(ids)
 		}
 	}
 	return n
 }
 
+// fewest returns the number of requests from an origin that gives the largest share to some of them. Of those that may be
+// probes, it counts only the ones that are among these.
+func (set requestSet) fewest(from origin, some requestSet) int {
+	return len(set[from]) - len(set[from.doubtful()]) + len(some[from.doubtful()])
+}
+
 // A request is what one outermost span waits for. A model needs a dependency only once, so all its calls to one service
 // count as one. The zero value is no request.
 type request struct {
 	origin
-	id        uint32
-	isNoProbe bool // it is also among the requests withoutProbes
-	isCut     bool // the export lacks its outermost span
+	id         uint32
+	isDoubtful bool // it may be a probe
+	isCut      bool // the export lacks its outermost span
 }
 
 // add returns the set with a further request.
@@ -81,18 +94,18 @@ func (set requestSet) add(r request) requestSet {
 	if r.service == "" {
 		return set
 	}
-	if r.isNoProbe {
-		set = set.with(origin{service: r.service, kind: withoutProbes}, r.id)
+	if r.isDoubtful {
+		set = set.with(r.doubtful(), r.id)
 	}
 	return set.with(r.origin, r.id)
 }
 
 // A profile is what all the spans of a service show about it.
 type profile struct {
-	isOutside    bool // it has no name or is a tool, such as a load generator, so requests begin below it
-	serves       bool // it has server spans, apart from probes
-	hasStarts    bool // some of its spans begin a trace, or have a parent in another service
-	mayGetProbes bool // some of its spans are a possibleProbe
+	isOutside bool // it has no name or is a tool, such as a load generator, so requests begin below it
+	isProxy   bool // it only forwards requests, so it has no timers
+	serves    bool // it has server spans, apart from probes
+	hasStarts bool // some of its spans begin a trace, or have a parent in another service
 }
 
 // findProfiles sets s.profiles. The store must be sorted.
@@ -102,17 +115,17 @@ func (s *spanStore) findProfiles() {
 	for i, id := range s.names {
 		if byName[id] == nil {
 			name, _ := splitIdentity(id)
-			leftOut := topology.SoftwareOf(name, "").LeftOut
-			byName[id] = &profile{isOutside: name == "" || leftOut != "" && leftOut != topology.Job}
+			software := topology.SoftwareOf(name, "")
+			isTool := software.LeftOut != "" && software.LeftOut != topology.Job
+			byName[id] = &profile{isOutside: name == "" || isTool, isProxy: software.Proxy}
 		}
 		s.profiles[i] = byName[id]
 	}
 	for x := range s.all {
-		p := s.profiles[x.service]
-		p.mayGetProbes = p.mayGetProbes || x.probe == possibleProbe
 		if x.probe != noProbe {
 			continue
 		}
+		p := s.profiles[x.service]
 		p.serves = p.serves || x.kind == server
 		if !p.hasStarts {
 			parent := s.parentOf(x)
@@ -144,7 +157,7 @@ func (s *spanStore) requestAt(x *spanRecord, hasParent bool) request {
 		return request{}
 	}
 	p := s.profiles[x.service]
-	r := request{origin: origin{service: s.names[x.service]}, id: uint32(x.id)}
+	r := request{origin: origin{service: s.names[x.service]}, id: uint32(x.id), isDoubtful: x.probe == possibleProbe}
 	if !x.kind.receives() { // One request can have several such spans, as when a gateway reports only its calls.
 		r.id = x.trace
 		r.isCut = hasParent && (p.serves || p.hasStarts)
@@ -155,8 +168,9 @@ func (s *spanStore) requestAt(x *spanRecord, hasParent bool) request {
 	case x.kind == internal || x.kind == consumer:
 		r.kind = byOperation
 		r.operation = x.label
-	default:
-		r.isNoProbe = p.mayGetProbes && x.probe == noProbe
+	case x.kind.sends() && x.parent == noID && !p.isProxy:
+		r.kind = byOperation
+		r.operation = s.rootOperations[x.id]
 	}
 	return r
 }

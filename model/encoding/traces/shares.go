@@ -74,7 +74,10 @@ func (c *call) share(requests requestSet) float64 {
 	}
 	share := float64(c.madeBy.total()) / float64(all)
 	for from, ids := range c.madeBy {
-		n := len(requests[from])
+		if from.onlyDoubtful {
+			continue
+		}
+		n := requests.fewest(from, c.madeBy)
 		if from.kind != byOperation { // A few requests prove little. If they matter to their entry, raiseShares sees it.
 			n = max(n, minRequests)
 		}

@@ -159,6 +159,9 @@ type spanStore struct {
 	index  map[string]int32  // the index in names of each name that intern has added
 	count  int               // the number of spans
 
+	// By ID: a hash of the operation of each root span that sends. A spanRecord has no room for it.
+	rootOperations map[uint64]int32
+
 	hasSpans map[string]bool // the names of the services that have spans; set by countCalls
 	profiles []*profile      // by the index in names; set by countCalls
 }
@@ -224,13 +227,9 @@ func (s *spanStore) add(service int32, x *span) {
 		service = s.intern(destination)
 	}
 	parent := s.hashID(x.TraceID, x.parentID())
-	var ofProbes []string
-	if parent == noID {
-		ofProbes = probeTags
-	}
 	var tag map[string]string
 	if x.Tags != nil {
-		tag = readTags(x.Tags, ofProbes...)
+		tag = readTags(x.Tags, probeTags...)
 	}
 	record := spanRecord{
 		id:      s.hashID(x.TraceID, cmp.Or(x.SpanID, x.ID)),
@@ -242,17 +241,25 @@ func (s *spanStore) add(service int32, x *span) {
 	}
 	// Decoding the attributes doubles the time per span, so do it only if they can name a peer or show a probe.
 	if x.Attributes != nil && record.kind.sends() {
-		tag = readTags(x.Attributes, ofProbes...)
+		tag = readTags(x.Attributes, probeTags...)
 	}
 	record.failed = spanFailed(x, tag)
 	name := cmp.Or(x.Name, x.OperationName)
 	if !record.kind.sends() {
 		record.label = int32(shortHash(name))
+	} else if parent == noID && tag["node_id"] == "" { // Envoy, which sets that tag, has no timers.
+		if s.rootOperations == nil {
+			s.rootOperations = map[uint64]int32{}
+		}
+		s.rootOperations[record.id] = int32(shortHash(name))
 	}
-	if parent == noID && !record.kind.sends() && mayShowProbe(x.Attributes) {
-		tag = readTags(x.Attributes, ofProbes...)
+	if !record.kind.sends() && mayShowProbe(x.Attributes) {
+		tag = readTags(x.Attributes, probeTags...)
 	}
-	if parent == noID || record.kind == server {
+	if parent != noID && record.kind != server && !strings.Contains(name, "/") {
+		name = "" // It is no path, but the name of a function or a topic.
+	}
+	if parent == noID || !record.kind.sends() {
 		record.probe = probeOf(name, tag)
 	}
 
@@ -386,6 +393,7 @@ func (s *spanStore) countCalls(r *decoder, at model.Pos) {
 	firstNew := len(r.calls) // callBetween appends the new calls to this list
 	s.sortByID()
 	s.findProfiles()
+	s.markForwardedProbes()
 	answered, calleeOf := s.countAnswered(r, at)
 	s.countUnanswered(r, at, answered, calleeOf)
 

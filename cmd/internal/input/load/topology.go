@@ -96,6 +96,7 @@ func (f *Files) decodeTopology(format *Format, files, args []string) (*topology.
 			if err != nil {
 				return nil, nil, err
 			}
+			input.Implied = !slices.Contains(args, file)
 			inputs = append(inputs, input)
 			continue
 		}
