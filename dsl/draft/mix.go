@@ -2,6 +2,7 @@ package draft
 
 import (
 	"cmp"
+	"encoding/hex"
 	"fmt"
 	"maps"
 	"math"
@@ -83,6 +84,11 @@ func mixMarker(code string) marker {
 	return marker{tag: tagObserved, value: checksum([]byte(strings.Join(strings.Fields(code), "")))}
 }
 
+// isUneditedMix reports whether a clause is as mixLine wrote it.
+func (u *update) isUneditedMix(needs *syntax.Needs) bool {
+	return u.markerAfter(needs) == mixMarker(u.codeOf(needs)) && len(u.commentsIn(needs.Pos.Offset, needs.EndPos.Offset)) == 0
+}
+
 // mixLine returns the clause and the comment for some calls of a mix, or "" if there are none.
 func (d *drafter) mixLine(calls []*topology.Call) string {
 	if calls == nil {
@@ -100,9 +106,10 @@ func (d *drafter) mixLine(calls []*topology.Call) string {
 }
 
 // withMixes returns an updated model with the mixes of t in place of the dependencies that imports have written for
-// their calls. original is the model before the update.
-func withMixes(text, original []byte, t *topology.Topology) (updated []byte, changes []string) {
+// their calls. original is the model before the update, and earlier lists the changes so far.
+func withMixes(text, original []byte, t *topology.Topology, earlier []string) (updated []byte, changes []string) {
 	u := newUpdate(text)
+	u.changes = earlier
 	before := newUpdate(original)
 	for _, s := range u.prepare(t).Services {
 		if b := u.find(u.nameOf(s.Name)); b != nil && b.keyword == "service" {
@@ -110,7 +117,7 @@ func withMixes(text, original []byte, t *topology.Topology) (updated []byte, cha
 			u.updateMix(b, &s, was == nil || before.codeOf(was.statement) != u.codeOf(b.statement))
 		}
 	}
-	return applyEdits(u.file, text, u.edits), u.changes
+	return applyEdits(u.file, text, u.edits), slices.Compact(u.changes)
 }
 
 // updateMix gives the service b the mix of s, as far as the user has not edited its dependencies. Unless b hasChanged
@@ -119,11 +126,12 @@ func (u *update) updateMix(b *block, s *topology.Service, hasChanged bool) {
 	var old []*syntax.Needs               // the unedited mixes
 	clauses := map[string]*syntax.Needs{} // by callee: the clause that an import wrote for it
 	for _, needs := range u.needsOf(b.name) {
+		u.reportEditedMix(b, s, needs)
 		m := u.markerAfter(needs)
 		if len(u.commentsIn(needs.Pos.Offset, needs.EndPos.Offset)) > 0 || m.tag != tagObserved {
 			continue
 		}
-		if m == mixMarker(u.codeOf(needs)) {
+		if u.isUneditedMix(needs) {
 			old = append(old, needs)
 			for name := range u.sharesIn(needs) {
 				clauses[name] = needs
@@ -148,7 +156,7 @@ func (u *update) updateMix(b *block, s *topology.Service, hasChanged bool) {
 		u.reportEditedShares(b, s)
 		return
 	}
-	if old == nil && !hasChanged && !u.haveCommonDependency(mixed) {
+	if old == nil && !hasChanged && !u.needMix(mixed) {
 		return
 	}
 	if len(calls) == 0 || len(old) == 1 && mixed != nil && mixMarker(u.mixCode(mixed)) == u.markerAfter(old[0]) {
@@ -163,7 +171,10 @@ func (u *update) updateMix(b *block, s *topology.Service, hasChanged bool) {
 		}
 		lines := mix + u.remainingLines(needs, wasMix, calls, isMixed)
 		mix = ""
-		u.replaceClause(needs, strings.TrimSuffix(lines, "\n"))
+		u.replaceKeepingRemark(needs, strings.TrimSuffix(lines, "\n"))
+	}
+	for _, c := range mixed {
+		u.withdrawShare(b, c)
 	}
 	if mixed == nil {
 		u.report("The calls of %s no longer need a `mix`.", b.name)
@@ -171,6 +182,45 @@ func (u *update) updateMix(b *block, s *topology.Service, hasChanged bool) {
 		u.report("%s now has `%s`.", b.name, inOneLine(u.mixCode(mixed)))
 	}
 }
+
+// withdrawShare removes from the list of changes the separate share of a call that has since joined a mix.
+func (u *update) withdrawShare(b *block, c *topology.Call) {
+	to := u.nameOf(c.To)
+	clause := "`" + dependencyText(to, strengthOf(c)) + "`"
+	u.changes = slices.DeleteFunc(u.changes, func(change string) bool {
+		return strings.HasPrefix(change, b.name+" now has "+clause)
+	})
+	if i := slices.Index(u.changes, "Added "+clause+" to "+b.name+"."); i >= 0 {
+		u.changes[i] = "Added `needs " + to + "` to " + b.name + "."
+	}
+}
+
+// reportEditedMix reports the calls of s if a clause of b is a mix that has changed in both the model and the traces.
+func (u *update) reportEditedMix(b *block, s *topology.Service, needs *syntax.Needs) {
+	m := u.markerAfter(needs)
+	if _, err := hex.DecodeString(m.value); err != nil || m.value == "" || m.tag != tagObserved || u.isUneditedMix(needs) {
+		return
+	}
+	named := wordsOf([]byte(u.codeOf(needs)))
+	mixed, others := splitMix(u.declaredCalls(s))
+	var clauses []string
+	if mixed != nil {
+		if now := mixMarker(u.mixCode(mixed)); now == m || now == mixMarker(u.codeOf(needs)) {
+			return
+		}
+		clauses = append(clauses, inOneLine(u.mixCode(mixed)))
+	}
+	for _, c := range others {
+		if to := u.nameOf(c.To); named[to] && c.Hits > 0 {
+			clauses = append(clauses, dependencyText(to, strengthOf(c)))
+		}
+	}
+	if code := strings.Join(clauses, "` and `"); code != "" && code != u.codeOf(needs) {
+		u.report(editedShares, b.name, code)
+	}
+}
+
+const editedShares = "%s has `%s` in the traces, but you have edited these shares. The model's values were kept."
 
 // inOneLine returns the result of mixCode without its line breaks.
 func inOneLine(code string) string {
@@ -186,9 +236,8 @@ func (u *update) reportEditedShares(b *block, s *topology.Service) {
 		}
 	}
 	calls := slices.DeleteFunc(u.declaredCalls(s), func(c *topology.Call) bool { return !hasShare[u.nameOf(c.To)] })
-	if mixed, _ := splitMix(calls); mixed != nil && u.haveCommonDependency(mixed) {
-		u.report("%s has `%s` in the traces, but you have edited these shares. The model's values were kept.",
-			b.name, inOneLine(u.mixCode(mixed)))
+	if mixed, _ := splitMix(calls); mixed != nil && u.needMix(mixed) {
+		u.report(editedShares, b.name, inOneLine(u.mixCode(mixed)))
 	}
 }
 
@@ -242,26 +291,4 @@ func (u *update) sharesIn(needs *syntax.Needs) map[string]float64 {
 		}
 	}
 	return shares
-}
-
-// haveCommonDependency reports whether two of the calls lead to the same hard dependency in the model.
-func (u *update) haveCommonDependency(calls []*topology.Call) bool {
-	dependencies := func(name string) (names []string) {
-		if b := u.find(name); b != nil && b.keyword == "service" {
-			for _, needs := range u.needsOf(name) {
-				names = slices.AppendSeq(names, maps.Keys(wordsOf([]byte(u.codeOf(needs)))))
-			}
-		}
-		return names
-	}
-	isReached := map[string]bool{}
-	for _, c := range calls {
-		for name := range reachable([]string{u.nameOf(c.To)}, dependencies) {
-			if isReached[name] && u.isVisible(name, nil) {
-				return true
-			}
-			isReached[name] = true
-		}
-	}
-	return false
 }

@@ -144,7 +144,7 @@ func (u *update) updateDependencyList(
 		}
 		lines = slices.Insert(lines, 0, line)
 	}
-	u.replaceClause(clause, strings.Join(lines, "\n"))
+	u.replaceKeepingRemark(clause, strings.Join(lines, "\n"))
 }
 
 // importedStrength returns the strength with which an import wrote a dependency in a clause of b. It returns "" if the
@@ -163,8 +163,7 @@ func (u *update) importedStrength(b *block, clause syntax.Clause, to string) str
 	// The calls from manifests have no comments until they are measured.
 	wasMeasured := u.record.services[b.name].hasCall(to) && bytes.Contains(u.text, []byte(originMarker.String()))
 	if !u.topology.Monitored && u.record.services[b.name].hasCall(to) {
-		hadShares := slices.Contains(u.record.notes, noteKey(new(outline).noteFor(sampleQuestion)))
-		wasMeasured = wasMeasured || hadShares || !u.otherCalls[callPair{caller: b.name, callee: to}]
+		wasMeasured = wasMeasured || u.hadShares() || !u.otherCalls[callPair{caller: b.name, callee: to}]
 	}
 	if wasMeasured || len(u.commentsAfter(at.EndPos.Offset)) > 0 {
 		return ""

@@ -17,7 +17,7 @@ import (
 // empty.
 func (u *update) reading(t *topology.Topology) *topology.Topology {
 	if !t.Platform.Counts() {
-		return withSampleQuestion(u.keepEntries(t))
+		return u.withSampleQuestion(u.keepEntries(t))
 	}
 	t = renameCallees(t, nil)
 	names := namesOf(t.Services)

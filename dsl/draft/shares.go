@@ -2,7 +2,9 @@ package draft
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
+	"strings"
 
 	"nines/dsl/syntax"
 	"nines/model/encoding/topology"
@@ -38,7 +40,28 @@ func (u *update) isRefuted(clause syntax.Clause, c *topology.Call) bool {
 		return false
 	}
 	m := leadingMarker(comments[0].Text)
-	return m.tag == tagObserved && m.value != "" && textAfterMarker(comments[0].Text) == textAfterMarker(callComment(c))
+	counts := countsPattern.FindString(textAfterMarker(comments[0].Text))
+	return m.tag == tagObserved && m.value != "" && counts == textAfterMarker(callComment(c))
+}
+
+// countsPattern matches what callComment writes after its marker.
+var countsPattern = regexp.MustCompile(`^ ([\d.]+ % of (\d+|the) calls? failed|\d+ calls?)`)
+
+// replaceKeepingRemark is like replaceClause, but keeps the text that the user has added to a comment from traces.
+func (u *update) replaceKeepingRemark(clause syntax.Node, lines string) {
+	if u.markerAfter(clause).tag == tagObserved {
+		text := textAfterMarker(u.commentsAfter(clause.Extent().EndPos.Offset)[0].Text)
+		remark := countsPattern.ReplaceAllString(text, "")
+		mayBeEvidence := remark == text && (u.topology.Monitored || bytes.Contains(u.text, []byte(originMarker.String())))
+		switch {
+		case mayBeEvidence || strings.TrimSpace(remark) == "" || strings.Contains(lines+"\n", text+"\n"):
+		case strings.Contains(lines[strings.LastIndexByte(lines, '\n')+1:], "#") && !u.topology.Monitored:
+			lines += remark
+		default:
+			lines = strings.TrimSpace("# " + strings.TrimLeft(remark, " .,;:#") + "\n" + lines)
+		}
+	}
+	u.replaceClause(clause, lines)
 }
 
 // keepEntries returns t with the entry services that the model has from earlier traces, in which they may have got only
@@ -58,9 +81,45 @@ func (u *update) keepEntries(t *topology.Topology) *topology.Topology {
 	return t
 }
 
+// hadShares reports whether the last import of these files asked the sampleQuestion.
+func (u *update) hadShares() bool {
+	return u.record.exists() && slices.Contains(u.record.notes, noteKey(new(outline).noteFor(sampleQuestion)))
+}
+
+// keepsShares reports whether the model has a share from earlier traces that no mix or call of t is going to replace.
+func (u *update) keepsShares(t *topology.Topology) bool {
+	names := namesOf(t.Services)
+	isCounted := map[callPair]bool{}
+	for _, s := range t.Services {
+		for _, c := range s.Calls {
+			isCounted[callPair{caller: names[s.Name], callee: names[c.To]}] = c.Hits > 0
+		}
+	}
+	for name := range u.record.services {
+		if b := u.find(name); b == nil || b.keyword != "service" {
+			continue
+		}
+		for _, needs := range u.needsOf(name) {
+			m := u.markerAfter(needs)
+			if m.tag != tagObserved || m.value == "" {
+				continue
+			}
+			if !u.isUneditedMix(needs) {
+				return true
+			}
+			for to := range u.sharesIn(needs) {
+				if !isCounted[callPair{caller: name, callee: to}] {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
 // withSampleQuestion returns t with the sampleQuestion, if a share from traces lowers the downtime.
-func withSampleQuestion(t *topology.Topology) *topology.Topology {
-	if t.Monitored || !hasCall(t, isPartial) {
+func (u *update) withSampleQuestion(t *topology.Topology) *topology.Topology {
+	if t.Monitored || !hasCall(t, isPartial) && !(u.hadShares() && u.keepsShares(t)) {
 		return t
 	}
 	asking := *t

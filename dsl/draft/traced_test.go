@@ -59,14 +59,15 @@ func newRecording(kinds string) *recording {
 	return &recording{kinds: kinds, requests: map[string]int{}, reached: map[string]map[string]int{}}
 }
 
-// add records n traces. The operations "timer" and "GET /healthz" are no requests.
+// add records n traces. The operations "timer", "GET /healthz" and "forward" are no requests. The last one is a probe
+// that only the spans of the callees show.
 func (r *recording) add(n int, operation string, tree *callTree) {
 	services := map[string]bool{}
 	tree.addServices(services)
 	for range n {
 		r.addSpans(fmt.Sprintf("%x", len(r.spans)+1), "", operation, tree)
 	}
-	if operation == "timer" || operation == "GET /healthz" {
+	if operation == "timer" || operation == "GET /healthz" || operation == "forward" {
 		return
 	}
 	if r.reached[tree.service] == nil {
@@ -79,6 +80,10 @@ func (r *recording) add(n int, operation string, tree *callTree) {
 }
 
 func (r *recording) addSpans(trace, parent, operation string, tree *callTree) {
+	work := "work"
+	if operation == "forward" {
+		operation, work = "GET /", "GET /healthz"
+	}
 	add := func(parent, kind string) (id string) {
 		id = fmt.Sprintf("%x", len(r.spans)+1)
 		if r.kinds == "none" {
@@ -91,13 +96,13 @@ func (r *recording) addSpans(trace, parent, operation string, tree *callTree) {
 		return id
 	}
 	own := ""
-	if operation == "timer" {
+	if operation == "timer" && r.kinds != "client" {
 		own = add(parent, "")
 	} else if parent != "" || r.kinds != "client" {
 		own = add(parent, "SERVER")
 	}
 	for _, call := range tree.calls {
-		r.addSpans(trace, add(own, "CLIENT"), "work", call)
+		r.addSpans(trace, add(own, "CLIENT"), work, call)
 	}
 }
 
@@ -184,6 +189,14 @@ func TestTracedRequests(t *testing.T) {
 	}
 }
 
+// TestDoubtfulRequests checks that work which may or may not be for users lowers no share.
+func TestDoubtfulRequests(t *testing.T) {
+	for _, kinds := range []string{"all", "none", "client"} {
+		r := record(kinds, "60 forward: web(a)", "60 timer: web(a)", "50 POST /kyc/liveness: web(b)", "40 web(a)", "10 web(b)")
+		r.compare(t, draft.New(r.topology(t)))
+	}
+}
+
 // TestManyRoutes checks that a mix has few branches, and that the routes still reach their store with every request.
 func TestManyRoutes(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
@@ -230,6 +243,8 @@ func TestRandomTraces(t *testing.T) {
 					r.add(int(math.Ceil(80*random.Float64()*random.Float64())), fmt.Sprint("GET /", route%2), tree)
 				}
 				r.add(100*random.IntN(2), "GET /healthz", &callTree{service: entry})
+				r.add(100*random.IntN(2), "forward", parseTree(entry+"(s0)"))
+				r.add(100*random.IntN(2), "POST /kyc/liveness", parseTree(entry+"(s1)"))
 				r.add(100*random.IntN(2), "timer", randomTree(random, entry, services-2, services))
 			}
 			top := r.topology(t)
@@ -260,6 +275,7 @@ func TestUpdateOfMix(t *testing.T) {
 	}
 	shared := []string{"50 web(a(db))", "30 web(b(db))", "20 web(c(db))"}
 	apart := []string{"60 web(a)", "40 web(b)"}
+	rare := []string{"195 web(a)", "5 web(a(b))", "100 web(b)"}
 	mixed := string(draft.New(routes(shared...)))
 	for _, c := range []struct {
 		name, text string
@@ -273,16 +289,29 @@ func TestUpdateOfMix(t *testing.T) {
 		{"a line with a share that changes", separate(routes("40 web(a(db), c)", "40 web(b(db))", "20 web")),
 			[]string{"20 web(a(db), c)", "20 web(a(db))", "40 web(b(db))", "20 web"}, "needs mix(50% b, 25% a, 25% (a and c)) hits 80% "},
 		{"new shares", mixed, []string{"10 web(a(db))", "30 web(b(db))", "60 web(c(db))"}, "needs mix(60% c, 30% b, 10% a) "},
-		{"an edited mix", strings.Replace(mixed, "50% a, 30% b", "40% a, 40% b", 1), []string{"70 web(a(db))", "30 web(b(db))", "5 web(c(db))"}, ""},
+		{"an edited mix", strings.Replace(mixed, "50% a, 30% b", "40% a, 40% b", 1), shared, ""},
+		{"little in common", separate(routes(rare...)), rare, ""},
+		{"a remark", strings.Replace(mixed, "100 calls", "100 calls, see #42", 1), apart, ", see #42\n"},
+		{"a remark on a share", strings.Replace(separate(routes(shared...)), "30 calls\n", "30 calls, see #42\n", 1),
+			[]string{"10 web(a(db))", "20 web(b(db))", "70 web(c(db))"}, "see #42\n"},
 		{"a route that is missing", mixed, []string{"70 web(a(db))", "30 web(b(db))"}, "needs c hits 20% "},
 		{"a new route", mixed, []string{"40 web(a)", "30 web(b)", "20 web(c)", "10 web(d)"}, "20% c, 10% d) "},
 		{"no more mix", mixed, []string{"100 web(a, b, c)"}, "needs a "},
-		{"too few requests", mixed, []string{"10 web(a(db))"}, "needs mix(50% a, 30% b, 20% c) "},
+		{"too few requests", mixed, []string{"10 web(a(db), b(db), c(db))"}, ""},
 	} {
 		updated, changes := draft.Update([]byte(c.text), routes(c.lines...))
 		isSame := string(updated) == c.text
 		if isSame != (c.want == "") || isSame != (changes == nil) || !strings.Contains(string(updated), c.want) {
 			t.Errorf("%s: got %q in\n%s", c.name, changes, updated)
+		}
+		hasShares := strings.Contains(string(updated), "[observed: ")
+		if strings.Contains(string(updated), "fair sample") != hasShares {
+			t.Errorf("%s: the question does not go with the shares in\n%s", c.name, updated)
+		}
+		for _, change := range changes {
+			if _, rest, found := strings.Cut(change, " now has `"); found && !strings.Contains(string(updated), strings.Split(rest, "`")[0]) {
+				t.Errorf("%s: %q is not in\n%s", c.name, change, updated)
+			}
 		}
 		unavailabilities(t, updated)
 	}
@@ -295,6 +324,21 @@ func TestEditedShares(t *testing.T) {
 	updated, changes := draft.Update([]byte(edited), record("all", "60 web(a(db))", "40 web(b(db))").topology(t))
 	if string(updated) != edited || len(changes) != 1 || !strings.Contains(changes[0], "`needs mix(60% a, 40% b)` in the traces") {
 		t.Errorf("got %q in\n%s", changes, updated)
+	}
+}
+
+// TestEditedMix checks that an update keeps an edited mix with its question, and reports what the traces now show.
+func TestEditedMix(t *testing.T) {
+	earlier := draft.New(record("all", "50 web(a)", "50 web(b)").topology(t))
+	edited := strings.Replace(string(earlier), "50% a, 50% b", "60% a, 40% b", 1)
+	for want, lines := range map[string][]string{
+		"`needs mix(80% a, 20% b)` in the traces": {"80 web(a)", "20 web(b)"},
+		"`needs a` and `needs b` in the traces":   {"100 web(a, b)"},
+	} {
+		updated, changes := draft.Update([]byte(edited), record("all", lines...).topology(t))
+		if string(updated) != edited || len(changes) != 1 || !strings.Contains(changes[0], want) {
+			t.Errorf("got %q in\n%s", changes, updated)
+		}
 	}
 }
 

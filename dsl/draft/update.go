@@ -41,8 +41,7 @@ func Update(text []byte, t *topology.Topology) (updated []byte, changes []string
 	if !hasTracedShares(t) {
 		return updated, changes
 	}
-	updated, mixChanges := withMixes(updated, text, t)
-	return updated, append(changes, mixChanges...)
+	return withMixes(updated, text, t, changes)
 }
 
 // updateKeeping is Update without the corrections of the kept services.
