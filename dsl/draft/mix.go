@@ -86,7 +86,8 @@ func mixMarker(code string) marker {
 
 // isUneditedMix reports whether a clause is as mixLine wrote it.
 func (u *update) isUneditedMix(needs *syntax.Needs) bool {
-	return u.markerAfter(needs) == mixMarker(u.codeOf(needs)) && len(u.commentsIn(needs.Pos.Offset, needs.EndPos.Offset)) == 0
+	hasComments := len(u.commentsIn(needs.Pos.Offset, needs.EndPos.Offset)) > 0
+	return !hasComments && u.markerAfter(needs) == mixMarker(u.codeOf(needs))
 }
 
 // mixLine returns the clause and the comment for some calls of a mix, or "" if there are none.

@@ -192,7 +192,8 @@ func TestTracedRequests(t *testing.T) {
 // TestDoubtfulRequests checks that work which may or may not be for users lowers no share.
 func TestDoubtfulRequests(t *testing.T) {
 	for _, kinds := range []string{"all", "none", "client"} {
-		r := record(kinds, "60 forward: web(a)", "60 timer: web(a)", "50 POST /kyc/liveness: web(b)", "40 web(a)", "10 web(b)")
+		r := record(kinds,
+			"60 forward: web(a)", "60 timer: web(a)", "50 POST /kyc/liveness: web(b)", "40 web(a)", "10 web(b)")
 		r.compare(t, draft.New(r.topology(t)))
 	}
 }
@@ -243,8 +244,10 @@ func TestRandomTraces(t *testing.T) {
 					r.add(int(math.Ceil(80*random.Float64()*random.Float64())), fmt.Sprint("GET /", route%2), tree)
 				}
 				r.add(100*random.IntN(2), "GET /healthz", &callTree{service: entry})
-				r.add(100*random.IntN(2), "forward", parseTree(entry+"(s0)"))
-				r.add(100*random.IntN(2), "POST /kyc/liveness", parseTree(entry+"(s1)"))
+				if modeltest.Long() { // TestDoubtfulRequests is the quick test of these.
+					r.add(100*random.IntN(2), "forward", parseTree(entry+"(s0)"))
+					r.add(100*random.IntN(2), "POST /kyc/liveness", parseTree(entry+"(s1)"))
+				}
 				r.add(100*random.IntN(2), "timer", randomTree(random, entry, services-2, services))
 			}
 			top := r.topology(t)
@@ -309,7 +312,8 @@ func TestUpdateOfMix(t *testing.T) {
 			t.Errorf("%s: the question does not go with the shares in\n%s", c.name, updated)
 		}
 		for _, change := range changes {
-			if _, rest, found := strings.Cut(change, " now has `"); found && !strings.Contains(string(updated), strings.Split(rest, "`")[0]) {
+			_, rest, _ := strings.Cut(change, " now has `")
+			if code, _, _ := strings.Cut(rest, "`"); !strings.Contains(string(updated), code) {
 				t.Errorf("%s: %q is not in\n%s", c.name, change, updated)
 			}
 		}

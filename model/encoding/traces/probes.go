@@ -46,6 +46,9 @@ func mayShowProbe(attributes tags) bool {
 // probeOf judges a span by its name, such as "GET /healthz", and by its decoded tags.
 func probeOf(name string, tag map[string]string) probeKind {
 	kind := probeAt(name[strings.LastIndexByte(name, ' ')+1:])
+	if len(tag) == 0 {
+		return kind
+	}
 	for _, key := range pathTags {
 		kind = max(kind, probeAt(tag[key]))
 	}

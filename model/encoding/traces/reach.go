@@ -127,7 +127,8 @@ func tracedReach(nodes []*node, nodeOf func(origin) *node) map[*node]map[*node]f
 			if traced[entry] == nil {
 				traced[entry] = map[*node]float64{}
 			}
-			traced[entry][n] = max(traced[entry][n], float64(len(ids))/float64(max(entry.requests.fewest(from, arrived), len(ids))))
+			fewest := max(entry.requests.fewest(from, arrived), len(ids))
+			traced[entry][n] = max(traced[entry][n], float64(len(ids))/float64(fewest))
 		}
 	}
 	return traced

@@ -241,7 +241,11 @@ func (s *spanStore) add(service int32, x *span) {
 	}
 	// Decoding the attributes doubles the time per span, so do it only if they can name a peer or show a probe.
 	if x.Attributes != nil && record.kind.sends() {
-		tag = readTags(x.Attributes, probeTags...)
+		var more []string
+		if parent == noID {
+			more = probeTags
+		}
+		tag = readTags(x.Attributes, more...)
 	}
 	record.failed = spanFailed(x, tag)
 	name := cmp.Or(x.Name, x.OperationName)
