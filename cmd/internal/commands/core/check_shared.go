@@ -37,6 +37,7 @@ type reader struct {
 	model    string
 	files    map[string]bool // by their real paths
 	unneeded map[model.Pos]bool
+	isBroken bool // it has errors, so it may need all that it reads
 }
 
 func newSharedFiles(p *cli.Program, models []string) *sharedFiles {
@@ -65,9 +66,12 @@ func (s *sharedFiles) reviseWarnings(m *compiled.Model) error {
 		if !isUnreferenced(d) || len(s.models) == 1 || d.Pos.File == m.Paths[0] && !s.isUsed(d.Pos.File) {
 			continue
 		}
-		if user := s.userOf(d.Pos); user != "" {
+		switch user := s.userOf(d.Pos); {
+		case user.isBroken:
+			m.Diagnostics[i].Help = fmt.Sprintf("Correct the errors in %s first, because that model may need it.", user.model)
+		case user.model != "":
 			m.Diagnostics[i].Help = fmt.Sprintf("Keep it, because %s needs it. If other models are meant to do without it, "+
-				"add the comment `# nines: ignore %s` to this line.", user, d.Code)
+				"add the comment `# nines: ignore %s` to this line.", user.model, d.Code)
 		}
 	}
 	return nil
@@ -87,32 +91,37 @@ func (s *sharedFiles) isUsed(file string) bool {
 	return s.used[realPath(file)]
 }
 
-// userOf returns the first checked model that needs the declaration at a position, or "".
-func (s *sharedFiles) userOf(declared model.Pos) string {
+// userOf returns the first checked model that needs the declaration at a position, or else one that may need it.
+// If there is none, the reader is empty.
+func (s *sharedFiles) userOf(declared model.Pos) (user reader) {
 	declared.File = realPath(declared.File)
 	for i, file := range s.models {
 		if i == len(s.readers) {
 			s.readers = append(s.readers, s.read(file))
 		}
 		if r := s.readers[i]; r.files[declared.File] && !r.unneeded[declared] {
-			return r.model
+			user = r
+			if !r.isBroken {
+				break
+			}
 		}
 	}
-	return ""
+	return user
 }
 
-// read compiles a model. One that has errors reads nothing.
+// read compiles a model.
 func (s *sharedFiles) read(file string) reader {
 	r := reader{model: file, files: map[string]bool{}, unneeded: map[model.Pos]bool{}}
 	m, err := s.files.Open(s.p.Ctx, []string{file}, compiled.Variant{})
-	if err != nil || m.System == nil {
+	if err != nil {
 		return r
 	}
+	r.isBroken = m.System == nil
 	for name := range m.Texts {
 		r.files[realPath(name)] = true
 	}
 	for _, d := range m.Diagnostics {
-		if isUnreferenced(d) {
+		if isUnreferenced(d) && !r.isBroken {
 			d.Pos.File = realPath(d.Pos.File)
 			r.unneeded[d.Pos] = true
 		}
