@@ -189,6 +189,76 @@ func TestSwapsArePricedInEveryModel(t *testing.T) {
 	}
 }
 
+// TestSwapsCountHiddenCauses swaps a dependency for one that fails less, but has more downtime for another reason.
+func TestSwapsCountHiddenCauses(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	t.Chdir(t.TempDir())
+	const box = "component box { fails every 40d repair 5m %s }\n"
+	plain := fmt.Sprintf(box, "")
+	vm := form{"needs vm", "component vm { fails every 30d repair 10m }"}
+	const job = "component job { fails every 3d repair 1d }\nservice batch { needs job }\n"
+	solved, slow := setting{lb: "lb", lbRepair: "10m"}, setting{lb: "lb", lbRepair: "3d"}
+	for _, declarations := range []string{
+		fmt.Sprintf(box, "errors 1%"),
+		fmt.Sprintf(box, "needs reg to start") + "component reg { fails every 10d repair 2d }",
+		plain + "maintenance patches { takes box every 1w for 1h }",
+		plain + "crew ops x 1 { repairs box, job }",
+	} {
+		for _, s := range [][2]setting{{solved, solved}, {solved, slow}, {simulatedSetting, simulatedSetting}} {
+			better, worse := s[0].around(vm, job), s[1].around(form{"needs box", declarations}, job)
+			expectCondition(t, better, worse, single, true)
+			expectCondition(t, worse, better, single, false)
+		}
+	}
+}
+
+// TestSwapsAreNotPaidByOthers swaps a dependency with a small hidden cause for a worse one, beside a faster repair.
+func TestSwapsAreNotPaidByOthers(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	t.Chdir(t.TempDir())
+	const box = "component box { fails every 1y repair 5m %s }\n"
+	worse := setting{lb: "lb", lbRepair: "10m"}.around(form{"needs vm", "component vm { fails every 30d repair 1h }"}, "")
+	for _, declarations := range []string{
+		fmt.Sprintf(box, "errors 0.001%"),
+		fmt.Sprintf(box, "needs reg to start") + "component reg { fails every 1y repair 1h }",
+		fmt.Sprintf(box, "") + "maintenance patches { takes box every 1w for 1h announced }",
+	} {
+		expectCondition(t, setting{lb: "lb", lbRepair: "3d"}.around(form{"needs box", declarations}, ""), worse, single, true)
+	}
+}
+
+// TestRearrangedSinglePoints moves and divides a database, while a health check makes each zone a brief single point.
+func TestRearrangedSinglePoints(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	t.Chdir(t.TempDir())
+	design := func(db string) string {
+		return "domain zone[3] { fails every 5y repair 2h }\n" + twoPods + postgres + "crew ops x 1 { repairs pg }\n" +
+			"service shop { runs pod x 2 in zone health check every 30s fall 3 needs " + db + " }"
+	}
+	old := design("pg in zone[1]")
+	for _, db := range []string{"pg in zone[2]", "pg in zone[3]", "mix(pg x 3 in zone)"} {
+		expectCondition(t, old, design(db), single, false)
+	}
+	expectCondition(t, design("pg"), design("mix(pg x 4)"), single, false)
+	expectCondition(t, old, strings.Replace(design("pg in zone[3]"), "every 5y", "every 4y", 1), single, false)
+	expectCondition(t, old, design("all of pg x 2 in zone"), single, true)
+}
+
+// TestSwapsBetweenFilesArePriced swaps a component for a worse one with the same name in another file.
+func TestSwapsBetweenFilesArePriced(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for team, repair := range map[string]string{"good": "5m", "bad": "5h"} {
+		if err := os.WriteFile(team+".nines", []byte("component db { fails every 30d repair "+repair+" }"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	design := func(team string) string {
+		return "use \"good.nines\" as good\nuse \"bad.nines\" as bad\nservice shop { needs " + team + ".db }"
+	}
+	expectCondition(t, design("good"), design("bad"), single, true)
+	expectCondition(t, design("bad"), design("good"), single, false)
+}
+
 // TestFailoverMayReplaceOutage allows one failover in place of a whole outage, however slow it is.
 func TestFailoverMayReplaceOutage(t *testing.T) {
 	t.Chdir(t.TempDir())

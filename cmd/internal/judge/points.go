@@ -19,6 +19,7 @@ type point struct {
 	name     string // of its component, domain, group or service
 	array    string // the name without indexes
 	declared string // the name in the declaration
+	template string // of a component or domain; unlike declared, it tells apart the declarations of different files
 	group    string // the service or group that a replica belongs to; "" for any other point
 	isPause  bool   // it ends when a failure is detected or a spare has taken over
 	isUnique bool   // the other version has no component or domain with this name
@@ -54,9 +55,6 @@ const (
 
 // relationTo returns the relation of p, which appears, to an old point. It knows nothing of swapped dependencies.
 func (p *stake) relationTo(old *stake) relation {
-	if old.isPause && !p.isPause {
-		return unrelated
-	}
 	// A service can have several kinds of deploys or maintenance. A further one is not the same as one that stays.
 	isSameEvent := p.cause == old.cause && (p.isPart() || old.isEased())
 	if p.name == old.name && (isSameEvent || p.isPause) {
@@ -144,6 +142,7 @@ func (c *catalog) pointOf(e model.Event, other *catalog) point {
 	p := point{key: e.String(), cause: e.Cause, name: name, array: model.Unindexed(name), declared: declaredName(name)}
 	if part, found := c.parts[name]; found && p.isPart() {
 		_, isInBoth := other.parts[name]
+		p.template = c.System.Parts[part].Template
 		p.group = c.System.Parts[part].Group
 		p.isUnique = !isInBoth
 		p.isPause = e.How != ""
