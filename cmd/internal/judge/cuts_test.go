@@ -40,7 +40,7 @@ func TestRelations(t *testing.T) {
 		{"component db", "component tax unique", unrelated},
 		{"component db unique gone", "component tax unique", unrelated},
 		{"component db", "component db pause", same},
-		{"component db pause gone", "component db", unrelated},
+		{"component db pause gone", "component db", same}, // but more severe; see TestCompareCuts
 		{"itself db gone", "component db unique", unrelated},
 		{"component web.pod[1] pause", "component web.pod[4] pause unique", replaces},
 		{"component web.pod[1]", "component api.pod[1] unique", unrelated},
@@ -94,7 +94,8 @@ func TestUnknownPriceNeverPays(t *testing.T) {
 		old, new float64
 		want     bool
 	}{{2, 1, true}, {1, 1, true}, {1, 1.01, false}, {math.NaN(), 1, false}, {1, math.NaN(), false}} {
-		if f.isPaid(priceList{"old": test.old}, priceList{"new": test.new}) != test.want {
+		books := ledger{was: priceList{"old": test.old}, is: priceList{"new": test.new}}
+		if books.isPaid(f, func(stake) bool { return false }) != test.want {
 			t.Errorf("%+v", test)
 		}
 	}
@@ -130,6 +131,7 @@ func TestCompareCuts(t *testing.T) {
 		{one, cut(1, 0.1, "db"), cut(1, 0.5, "db lost"), "appears vanishes"},
 		{one, cut(1, 0.1, "db hung"), cut(1, 0.5, "db lost"), "appears! vanishes"},
 		{one, cut(1, 0.5, "db hung"), cut(1, 0.5, "db lost"), "appears vanishes"},
+		{one, cut(1, 1, "db lost"), cut(1, 1, "db"), "appears! vanishes"},
 	} {
 		var got []string
 		for _, c := range CompareCuts(version(test.count, test.old), version(test.count, test.new)) {
