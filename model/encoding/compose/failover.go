@@ -127,7 +127,7 @@ func (r *decoder) readSentinels(leaders map[*service]*service) {
 		}
 	}
 	for _, s := range r.services {
-		if sentinels[s] > 0 && !sentinel.Apply(&s.Service, sentinels[s], strings.Join(settings[s], "\n")) {
+		if sentinels[s] > 0 && !sentinel.Apply(&s.Service, sentinels[s], sentinels[s], strings.Join(settings[s], "\n")) {
 			r.result.Questions = slices.DeleteFunc(r.result.Questions, func(q topology.Question) bool {
 				return q.Service == s.Name && q.Kind == topology.Assumption // they take the failover for granted
 			})

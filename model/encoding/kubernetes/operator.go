@@ -129,7 +129,8 @@ func (d *decoder) addOperatedPool(o object, op operator) {
 	}
 	p.Replicate("", agreement, failsOver)
 	if o.kind == "RedisFailover" { // its operator sets the quorum
-		sentinel.Apply(&p.Service, topology.MaxInstances, strings.Join(textsIn(tryGet(o.Node, "spec", "sentinel")), "\n"))
+		settings := strings.Join(textsIn(tryGet(o.Node, "spec", "sentinel")), "\n")
+		sentinel.Apply(&p.Service, topology.MaxInstances, topology.MaxInstances, settings)
 	}
 	if p.Title == topology.Kafka {
 		p.Partition = d.strimziPartition(o, p.Instances)

@@ -53,7 +53,7 @@ func (d *decoder) readSentinels(p *pool) {
 		command := settingsIn(c.Get("command")) + " " + settingsIn(c.Get("args"))
 		if strings.Contains(c.Get("name").Text()+" "+c.Get("image").Text()+" "+command, "sentinel") {
 			survivors := p.Instances - 1 // one is lost with the pod of the primary
-			if !sentinel.Apply(&p.Service, survivors, strings.Join(d.settingsOf(w, c), "\n")) {
+			if !sentinel.Apply(&p.Service, p.Instances, survivors, strings.Join(d.settingsOf(w, c), "\n")) {
 				p.Agreement = topology.Independent
 				d.topology.Assume(p.Name, p.Name+" has no failover, because too few sentinels for a quorum outlive its primary",
 					"set its `replicas` to the number that you run, and import again with --update.")

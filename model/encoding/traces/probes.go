@@ -53,6 +53,9 @@ func probeOf(name string, tag map[string]string) probeKind {
 		kind = max(kind, probeAt(tag[key]))
 	}
 	for _, key := range agentTags {
+		if strings.HasPrefix(tag[key], "Mozilla/") { // Users may open even a reserved path in a browser.
+			kind = min(kind, possibleProbe)
+		}
 		kind = max(kind, probeBy(tag[key]))
 	}
 	return kind

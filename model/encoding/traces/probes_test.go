@@ -21,6 +21,7 @@ func TestProbes(t *testing.T) {
 		{name: "GET /", key: "user_agent.original", value: "kube-probe/1.30", want: certainProbe},
 		{name: "GET /", key: "http.user_agent", value: "ELB-HealthChecker/2.0", want: certainProbe},
 		{name: "GET /", key: "http.user_agent", value: "GoogleHC/1.0", want: certainProbe},
+		{name: "GET /health", key: "user_agent.original", value: "Mozilla/5.0", want: possibleProbe},
 		{name: "GET /ready", want: possibleProbe},
 		{name: "GET", key: "http.target", value: "/api/ping", want: possibleProbe},
 		{name: "GET /patients/{id}/health", want: possibleProbe},

@@ -103,7 +103,6 @@ func (set requestSet) add(r request) requestSet {
 // A profile is what all the spans of a service show about it.
 type profile struct {
 	isOutside bool // it has no name or is a tool, such as a load generator, so requests begin below it
-	isProxy   bool // it only forwards requests, so it has no timers
 	serves    bool // it has server spans, apart from probes
 	hasStarts bool // some of its spans begin a trace, or have a parent in another service
 }
@@ -117,7 +116,7 @@ func (s *spanStore) findProfiles() {
 			name, _ := splitIdentity(id)
 			software := topology.SoftwareOf(name, "")
 			isTool := software.LeftOut != "" && software.LeftOut != topology.Job
-			byName[id] = &profile{isOutside: name == "" || isTool, isProxy: software.Proxy}
+			byName[id] = &profile{isOutside: name == "" || isTool}
 		}
 		s.profiles[i] = byName[id]
 	}
@@ -168,7 +167,7 @@ func (s *spanStore) requestAt(x *spanRecord, hasParent bool) request {
 	case x.kind == internal || x.kind == consumer:
 		r.kind = byOperation
 		r.operation = x.label
-	case x.kind.sends() && x.parent == noID && !p.isProxy:
+	case x.kind.sends() && x.parent == noID:
 		r.kind = byOperation
 		r.operation = s.rootOperations[x.id]
 	}

@@ -257,7 +257,7 @@ func (s *spanStore) add(service int32, x *span) {
 		}
 		s.rootOperations[record.id] = int32(shortHash(name))
 	}
-	if !record.kind.sends() && mayShowProbe(x.Attributes) {
+	if x.Attributes != nil && !record.kind.sends() && (mayShowProbe(x.Attributes) || strings.Contains(name, "health")) {
 		tag = readTags(x.Attributes, probeTags...)
 	}
 	if parent != noID && record.kind != server && !strings.Contains(name, "/") {

@@ -21,9 +21,9 @@ var setting = sync.OnceValue(func() *regexp.Regexp {
 })
 
 // Apply applies the settings of the sentinels that watch s, and reports whether they can fail it over.
-// sentinels is the number that outlive its primary, which must be at least their quorum.
+// Of the sentinels, survivors outlive its primary. These must be at least their quorum, and a majority.
 // settings has their images, commands, variables and configuration files. Of several values, the highest counts.
-func Apply(s *topology.Service, sentinels int, settings string) (canFailOver bool) {
+func Apply(s *topology.Service, sentinels, survivors int, settings string) (canFailOver bool) {
 	if s.Instances < 2 {
 		return true
 	}
@@ -37,13 +37,14 @@ func Apply(s *topology.Service, sentinels int, settings string) (canFailOver boo
 	if quorum == 0 && strings.Contains(settings, "bitnami") { // Redis has no default, but this image has.
 		quorum = 2
 	}
-	if quorum <= sentinels {
+	quorum = max(quorum, sentinels/2+1)
+	if quorum <= survivors {
 		return true
 	}
 	if s.Remark != "" {
 		s.Remark += "; "
 	}
-	s.Remark += fmt.Sprintf("only the primary of %d replicas counts, because its sentinels cannot reach their quorum of %d",
+	s.Remark += fmt.Sprintf("only the primary of %d replicas counts, because its sentinels cannot reach a quorum of %d",
 		s.Instances, quorum)
 	s.FormerInstances = s.Instances
 	s.Instances = 1

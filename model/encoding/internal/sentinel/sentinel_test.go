@@ -6,7 +6,7 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// TestApply checks the quorum and the detection time of two sentinels.
+// TestApply checks the quorum and the detection time if two of three sentinels survive.
 func TestApply(t *testing.T) {
 	for _, c := range []struct {
 		settings  string
@@ -21,9 +21,17 @@ func TestApply(t *testing.T) {
 		{"REDIS_SENTINEL_DOWN_AFTER_MILLISECONDS=5000", 3, 5},
 	} {
 		s := topology.Service{Instances: 3}
-		canFailOver := Apply(&s, 2, c.settings)
+		canFailOver := Apply(&s, 3, 2, c.settings)
 		if s.Instances != c.instances || canFailOver != (c.instances == 3) || s.DownAfter != c.downAfter {
 			t.Errorf("%+v: got %+v", c, s)
 		}
+	}
+}
+
+// TestMajority checks that a quorum of 1 does not let one of two sentinels fail over.
+func TestMajority(t *testing.T) {
+	s := topology.Service{Instances: 2}
+	if Apply(&s, 2, 1, "REDIS_SENTINEL_QUORUM=1") || s.Instances != 1 {
+		t.Errorf("got %+v", s)
 	}
 }
