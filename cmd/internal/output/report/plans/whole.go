@@ -2,6 +2,7 @@ package plans
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -173,6 +174,10 @@ func (r *Improved) addedCost() *float64 {
 	before, after := r.System.Targets[0].Money, r.Whole.System.Targets[0].Money
 	if before == nil || after == nil || before.Running == 0 {
 		return nil
+	}
+	const rounding = 1e-12 // of the sums
+	if math.Abs(after.Running-before.Running) < rounding*before.Running {
+		return new(0.0)
 	}
 	return new((after.Running - before.Running) * model.Month)
 }
