@@ -2,6 +2,7 @@ package core
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -27,17 +28,19 @@ type sharedFiles struct {
 	catalogs func() (map[string]bool, error) // the absolute paths of the files that the models use
 
 	// These read the models once more, without an effect on their checks.
-	files   *load.Files
-	used    map[string]bool // the real paths of the files that the models use; nil until it is needed
-	readers []reader        // for the first of the models
+	files      *load.Files
+	used       map[string]bool // the real paths of the files that the models use; nil until it is needed
+	hasBadPath bool            // a model uses a file that does not exist; set with used
+	readers    []reader        // for the first of the models
 }
 
 // A reader is a checked model, with the declarations that it reads but does not need.
 type reader struct {
-	model    string
-	files    map[string]bool // by their real paths
-	unneeded map[model.Pos]bool
-	isBroken bool // it has errors, so it may need all that it reads
+	model     string
+	files     map[string]bool // by their real paths
+	unneeded  map[model.Pos]bool
+	isBroken  bool // it has errors, so it may need all that it reads
+	lacksFile bool // a `use` has failed, so it may need any file
 }
 
 func newSharedFiles(p *cli.Program, models []string) *sharedFiles {
@@ -63,7 +66,7 @@ func (s *sharedFiles) reviseWarnings(m *compiled.Model) error {
 		}
 	}
 	for i, d := range m.Diagnostics {
-		if !isUnreferenced(d) || len(s.models) == 1 || d.Pos.File == m.Paths[0] && !s.isUsed(d.Pos.File) {
+		if !isUnreferenced(d) || len(s.models) == 1 || d.Pos.File == m.Paths[0] && !s.mayBeUsed(m) {
 			continue
 		}
 		switch user := s.userOf(d.Pos); {
@@ -77,18 +80,21 @@ func (s *sharedFiles) reviseWarnings(m *compiled.Model) error {
 	return nil
 }
 
-// isUsed reports whether a checked model uses a file directly.
-func (s *sharedFiles) isUsed(file string) bool {
+// mayBeUsed reports whether a checked model uses m directly. A path that leads nowhere may be meant for any catalog.
+func (s *sharedFiles) mayBeUsed(m *compiled.Model) bool {
 	if s.used == nil {
 		s.used = map[string]bool{}
 		for _, user := range s.models {
 			paths, _ := s.files.UsedBy([]string{user}) // Its own check reports an error.
 			for path := range paths {
 				s.used[realPath(path)] = true
+				if _, err := os.Stat(path); err != nil {
+					s.hasBadPath = true
+				}
 			}
 		}
 	}
-	return s.used[realPath(file)]
+	return s.used[realPath(m.Paths[0])] || s.hasBadPath && len(m.System.Requirements) == 0
 }
 
 // userOf returns the first checked model that needs the declaration at a position, or else one that may need it.
@@ -99,7 +105,7 @@ func (s *sharedFiles) userOf(declared model.Pos) (user reader) {
 		if i == len(s.readers) {
 			s.readers = append(s.readers, s.read(file))
 		}
-		if r := s.readers[i]; r.files[declared.File] && !r.unneeded[declared] {
+		if r := s.readers[i]; r.lacksFile || r.files[declared.File] && !r.unneeded[declared] {
 			user = r
 			if !r.isBroken {
 				break
@@ -121,6 +127,7 @@ func (s *sharedFiles) read(file string) reader {
 		r.files[realPath(name)] = true
 	}
 	for _, d := range m.Diagnostics {
+		r.lacksFile = r.lacksFile || d.Code == "E088"
 		if isUnreferenced(d) && !r.isBroken {
 			d.Pos.File = realPath(d.Pos.File)
 			r.unneeded[d.Pos] = true
