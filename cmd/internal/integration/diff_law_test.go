@@ -227,6 +227,53 @@ func TestSwapsAreNotPaidByOthers(t *testing.T) {
 	}
 }
 
+// TestSwapsWithErrorsAreJudgedAlone swaps a server for a worse one, while something unrelated improves far more.
+func TestSwapsWithErrorsAreJudgedAlone(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	t.Chdir(t.TempDir())
+	const vm, box = "component vm { fails every 30d repair %s }\n", "component box { fails every 30d repair %s }\n"
+	for _, other := range []struct{ needs, bad, good string }{
+		{"dns", "component dns { fails every 30d repair 1m errors 3% }", "component dns { fails every 30d repair 1m }"},
+		{"any of web x 2", "component web { fails every 10d repair 2d }", "component web { fails every 10d repair 1h }"},
+	} {
+		for _, server := range [][2]string{{"1h errors 0.001%", "10h"}, {"1h", "10m errors 1%"}} {
+			for _, use := range []string{"runs %s x 1", "needs %s"} {
+				shop := "\nservice shop { " + use + " needs " + other.needs + " }"
+				better := fmt.Sprintf(vm, server[0]) + other.bad + fmt.Sprintf(shop, "vm")
+				worse := fmt.Sprintf(box, server[1]) + other.good + fmt.Sprintf(shop, "box")
+				expectCondition(t, better, worse, single, true)
+				expectCondition(t, worse, better, single, false)
+			}
+		}
+	}
+
+	// Errors count only as far as they get past retries.
+	const retried = "service shop { calls %s retry 2 }"
+	slow := fmt.Sprintf(vm, "1h errors 0.001%") + fmt.Sprintf(retried, "vm")
+	expectCondition(t, slow, fmt.Sprintf(box, "10m errors 1%")+fmt.Sprintf(retried, "box"), single, false)
+
+	// Errors that move to redundant replicas of the new dependency are not saved.
+	lossy := fmt.Sprintf(vm, "1h errors 1%")
+	moved := lossy + fmt.Sprintf(box, "10h") + "service api { runs vm x 2 needs box }\nservice shop { needs api }"
+	expectCondition(t, lossy+"service shop { needs vm }", moved, single, true)
+}
+
+// TestSwapsArePaidByMaintenance swaps a server for one with slower repairs, whose maintenance ends with it.
+func TestSwapsArePaidByMaintenance(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	t.Chdir(t.TempDir())
+	const box = "component box { fails every 30d repair 2h }\nservice shop { runs box x 1 }"
+	for _, design := range []string{
+		"component vm { fails every 30d repair 1h maintenance %s }\nservice shop { runs vm x 1 }",
+		"component vm { fails every 30d repair 1h }\nservice shop { runs vm x 1 maintenance %s }",
+		"component vm { fails every 30d repair 1h }\nservice shop { runs vm x 1 }\nmaintenance patches { takes shop %s }",
+	} {
+		expectCondition(t, fmt.Sprintf(design, "every 1w for 2h"), box, single, false)
+		expectCondition(t, fmt.Sprintf(design, "every 1w for 1m"), box, single, true)
+		expectCondition(t, fmt.Sprintf(design, "every 1w for 2h announced"), box, single, true)
+	}
+}
+
 // TestRearrangedSinglePoints moves and divides a database, while a health check makes each zone a brief single point.
 func TestRearrangedSinglePoints(t *testing.T) {
 	modeltest.SkipUnlessLong(t)

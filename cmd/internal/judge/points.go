@@ -16,6 +16,7 @@ import (
 type point struct {
 	key      string // see cutKey
 	cause    string
+	event    string // the name of the event, without a failure mode
 	name     string // of its component, domain, group or service
 	array    string // the name without indexes
 	declared string // the name in the declaration
@@ -140,6 +141,7 @@ func (c *catalog) pointOf(e model.Event, other *catalog) point {
 	name, _ := e.NameAndKind()
 	name = model.ParseName(name).Owner()
 	p := point{key: e.String(), cause: e.Cause, name: name, array: model.Unindexed(name), declared: declaredName(name)}
+	p.event = model.ParseName(e.Name).Owner()
 	if part, found := c.parts[name]; found && p.isPart() {
 		_, isInBoth := other.parts[name]
 		p.template = c.System.Parts[part].Template

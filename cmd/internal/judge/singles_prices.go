@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"fmt"
 	"math"
 	"slices"
 
@@ -70,14 +69,17 @@ type ledger struct {
 	// wasUnpriced and isUnpriced have what the prices may leave out; see unpriced.
 	wasUnpriced, isUnpriced map[string][]string
 
+	wasErrors, isErrors []errorSource
+
 	rise *model.Estimate // of the unavailability; nil if it is unknown
 }
 
 func (s succession) ledger(points family) ledger {
 	oldPrices, prices, isKnown := s.prices()
 	l := ledger{was: oldPrices, is: prices, points: points}
-	l.wasUnpriced = s.before.unpriced(s.was.Target, !isKnown)
-	l.isUnpriced = s.after.unpriced(s.is.Target, !isKnown)
+	l.wasUnpriced = s.before.unpriced(!isKnown)
+	l.isUnpriced = s.after.unpriced(!isKnown)
+	l.wasErrors, l.isErrors = s.errorSources()
 	was, _ := s.before.ValueOf(s.was.Target.Name, model.Unavailability)
 	is, _ := s.after.ValueOf(s.is.Target.Name, model.Unavailability)
 	if was != nil && is != nil && !s.before.EndsDown(s.was.Target.Name) && !s.after.EndsDown(s.is.Target.Name) {
@@ -88,8 +90,8 @@ func (s succession) ledger(points family) ledger {
 }
 
 // unpriced describes, by the name of each part, the causes of downtime that its price may leave out: its start
-// dependencies, the random errors of the calls to it, and for a rough price its crew.
-func (c *catalog) unpriced(t model.Target, isRough bool) map[string][]string {
+// dependencies, and for a rough price its crew.
+func (c *catalog) unpriced(isRough bool) map[string][]string {
 	sys := c.System
 	causes := map[string][]string{}
 	add := func(cause string, parts ...int) {
@@ -108,24 +110,22 @@ func (c *catalog) unpriced(t model.Target, isRough bool) map[string][]string {
 			add("start "+declaredName(sys.NameOf(node)), part)
 		}
 	}
-	for _, node := range sys.HardBelow(t.Node) {
-		if call := sys.Nodes[node].Call; call != nil && call.Errors.P > 0 {
-			add(fmt.Sprint("errors ", call.Errors.P), sys.Inside(node)...)
-		}
-	}
 	return causes
 }
 
 // isPaid reports whether f loses as much downtime as its points gain, except the free ones. An unknown price never pays.
 //
 // If f gains or loses a cause of downtime that prices leave out, the downtime of the target can overrule them. What the
-// other points explain of its change does not count, so that they neither pay for f nor weigh on it.
+// other points and errors explain of its change does not count, so that they neither pay for f nor weigh on it.
 func (l ledger) isPaid(f family, isFree func(stake) bool) bool {
 	charged := slices.DeleteFunc(slices.Clone(f), isFree)
 	gained, lost := l.balance(charged)
+	ownErrors, otherErrors := l.riseOfErrors(charged)
 	gains, loses := l.changesUnpriced(charged)
 	if l.rise != nil && (gains || loses) {
 		others, doubt := l.riseBeside(charged)
+		others += otherErrors
+		doubt += priceError * math.Abs(otherErrors)
 		switch {
 		case gains && l.rise.Low-others-doubt > (roughness-1)*lost:
 			return false
@@ -133,7 +133,7 @@ func (l ledger) isPaid(f family, isFree func(stake) bool) bool {
 			return true
 		}
 	}
-	return gained <= roughness*lost
+	return gained+ownErrors <= roughness*lost
 }
 
 // balance returns the downtime that f gains and loses by its prices. A point that only becomes likelier is not new, so
