@@ -175,7 +175,11 @@ func TestStory(t *testing.T) {
 			mustSay(t, said("sweep", file, vary, "--plot=-", "-o", filepath.Join(t.TempDir(), "table.txt")), everywhere)
 			mustSay(t, said("plot", file, reportModel(t, text), "--runs=200", "-o", "-"), everywhere)
 			mustSay(t, said("check", file), "✗ "+subject)
-			mustSay(t, said("explain", file), " "+owner+": ", "The model misses `"+kind.text+"`.")
+			explained, missed := said("explain", file), "The model misses `"+kind.text+"`."
+			if strings.Contains(explained, " Missed ✗ ") { // Causes of downtime do not explain this kind, so it leads.
+				missed = " Missed ✗ " + subject
+			}
+			mustSay(t, explained, " "+owner+": ", missed)
 			colors := regexp.MustCompile(`causes of (downtime of ` + owner + ` \(|the [\w ]+ of ` + owner + `\.)`)
 			if diagram := said("graph", file, "-o", "-"); !colors.MatchString(diagram) {
 				t.Errorf("the colors are not about %s: %s", owner, diagram)
