@@ -109,8 +109,11 @@ type toldStory struct {
 	Lead         string
 	Requirements []struct{ Text, Status string }
 	Points       []toldStory
-	Plans        []struct{ Changes []struct{ Text string } }
+	Plans        []toldPlan
+	WholePlan    toldPlan `json:"whole_plan"`
 }
+
+type toldPlan struct{ Changes []struct{ Text string } }
 
 func told(t *testing.T, args ...string) (s toldStory) {
 	t.Helper()
@@ -244,14 +247,18 @@ func checkReportHasPlanOfImprove(t *testing.T, file, owner, requirement string) 
 	if !opening.MatchString(screen) || strings.Contains(screen, "Best fixes") || strings.Contains(whole, "next nine") {
 		t.Errorf("the report does not keep to the miss: %s", screen)
 	}
+	heading, plans := "Plan to reach", told(t, "improve", file).Plans
+	if forAll := "Plan to meet all requirements"; strings.Contains(whole, forAll) { // The other plans leave a miss.
+		heading, plans = forAll, []toldPlan{told(t, "improve", file, "--meet-all").WholePlan}
+	}
 	planned := false
-	for _, plan := range told(t, "improve", file).Plans {
+	for _, plan := range plans {
 		for _, change := range plan.Changes {
 			planned = true
 			mustSay(t, strings.ToLower(withoutMarkup(whole[strings.Index(whole, `<section id="plan"`):])), strings.ToLower(change.Text))
 		}
 	}
-	if planned != strings.Contains(whole, "Plan to reach") {
+	if planned != strings.Contains(whole, heading) {
 		t.Error("only one of improve and the report has a plan")
 	}
 	if !planned {
