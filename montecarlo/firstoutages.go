@@ -7,6 +7,7 @@ import (
 
 	"nines/model"
 	"nines/montecarlo/internal/engine"
+	"nines/montecarlo/internal/random"
 	"nines/montecarlo/internal/sampling"
 	"nines/montecarlo/internal/stats"
 )
@@ -22,8 +23,8 @@ const (
 // new. It counts those within opts.At seconds, or all if that is 0. Only Outages and its confidence interval are set in
 // the result, in which each event is followed by its failure modes. The result is nil if too few runs have an outage.
 //
-// FirstOutages also uses the options Confidence, Seed and Events. It returns the errors of Simulate, and the error of
-// ctx if that ends.
+// FirstOutages also uses the options Confidence, Seed, Events and SplitOutages. It returns the errors of Simulate, and
+// the error of ctx if that ends.
 func FirstOutages(ctx context.Context, sys *model.System, target string, opts Options) ([]model.Importance, error) {
 	end := cmp.Or(opts.At, math.Inf(1))
 	opts.Targets = []string{target}
@@ -46,7 +47,7 @@ func FirstOutages(ctx context.Context, sys *model.System, target string, opts Op
 	if !x.Lives[0].Mortal || x.Causes == nil {
 		return nil, nil
 	}
-	presence := engine.NewPresence(x.Process)
+	presence := engine.NewPresence(x.Process, opts.SplitOutages)
 	x.Causes.Presence = presence
 
 	budget := cmp.Or(opts.Events, defaultBudget)
@@ -56,6 +57,7 @@ func FirstOutages(ctx context.Context, sys *model.System, target string, opts Op
 	failures := 0.0
 	for ; failures < enoughFirstOutages && lives.effort()+float64(presence.Work) < float64(budget); lives.runs++ {
 		x.Stream.Start(opts.Seed, lives.number, uint64(lives.runs))
+		x.Causes.Divider.BeginRun(random.Mix(opts.Seed) + random.Mix(uint64(lives.runs)))
 		hasFailed := presence.RunToFirstOutage(lives.missionEnd())
 		if err := cmp.Or(x.Err(), ctx.Err()); err != nil {
 			return nil, err

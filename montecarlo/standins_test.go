@@ -54,3 +54,41 @@ func TestStandInIsReproducible(t *testing.T) {
 		}
 	}
 }
+
+// TestRareOverlapsWidenPlainRuns checks runs that expect about five overlaps of a pair, beside frequent short outages.
+// Those that see none or one have almost no variance.
+func TestRareOverlapsWidenPlainRuns(t *testing.T) {
+	sys := simtest.Load(t, `component db { fails every 1y repair 4h }
+		component net { fails every 100d repair 20s }
+		service s { needs any of db x 2, net }`)
+	want := inSeries(math.Pow(downShare(model.Year, 4*hour), 2), downShare(100*day, 20))
+	seeds := modeltest.Cases(8, modeltest.Sample(60, 400))
+	misses := 0
+	for seed := range uint64(seeds) {
+		opts := Options{Method: Plain, Runs: 50, Horizon: 100 * model.Year, Seed: seed, Measures: []model.Measure{model.Unavailability}}
+		got, _ := simulate(t, sys, opts).Results[0].Find(model.Unavailability)
+		// The overlaps are 8 % of the downtime, and 1.96 / sqrt(4.6) of that is 7.5 %.
+		if got.High < 1.05*got.Value {
+			t.Errorf("seed %d: %+v is too narrow", seed, got.Bounds())
+		}
+		if !contains(got.Bounds(), want) {
+			misses++
+		}
+	}
+	if expected := 0.05 * float64(seeds); float64(misses) > expected+3*math.Sqrt(expected) {
+		t.Errorf("%d of %d intervals miss %g", misses, seeds, want)
+	}
+}
+
+// TestMissionWithStaticPart checks that a part without a failure rate does not cost a mission its relative goal.
+func TestMissionWithStaticPart(t *testing.T) {
+	sys := simtest.Load(t, `mission 1y
+		component radio { fails every 20y }
+		component chute { unavailability 0.05% }
+		system probe = series(any of radio x 2, chute)`)
+	want := inSeries(math.Pow(-math.Expm1(-1.0/20), 2), 0.0005)
+	got, _ := simulate(t, sys, Options{Until: 0.1, Confidence: 0.999}).Results[0].Find(model.Reliability)
+	if failure := got.Complement; !contains(failure, want) || failure.High > 3*failure.Low {
+		t.Errorf("got %+v, want %g", failure, want)
+	}
+}

@@ -305,6 +305,7 @@ func (s accountSums) sampleOf(whole stats.Sample) stats.Sample {
 	// gives only a lower bound. Accounts do not keep this count, so assume that no account filled a whole run.
 	m.BelowLength[stats.UnservedTime] = int(n)
 	whole.Moments = &m
+	whole.RareSpread = stats.Vector{} // The account of a rare event has few hits, which widen its interval.
 	return whole
 }
 
