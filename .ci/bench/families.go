@@ -10,6 +10,7 @@ import (
 // design. The same argument always gives the same model.
 var families = map[string]func(n int) string{
 	"design":   design,
+	"fleet":    fleet,
 	"imported": imported,
 	"layers":   layers,
 	"spares":   spares,
@@ -160,6 +161,16 @@ component task {
 }
 service shop { runs task x %d in zone }
 `, n)
+}
+
+// fleet returns a mission that needs three quarters of n aging replicas, and a job that needs all but four of n others.
+func fleet(n int) string {
+	return fmt.Sprintf(`mission 5y
+component satellite { fails every weibull(shape 1.5, mean 12y) no repair }
+component gpu { fails every 12y repair 6h }
+service job { needs %d of gpu x %d }
+system mission-control = series(job, %d of satellite x %d)
+`, n-4, n, 3*n/4, n)
 }
 
 // stores returns a system that needs n identical data stores, each with three copies on its own hosts.

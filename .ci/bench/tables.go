@@ -100,10 +100,10 @@ func largeTable(b bench) {
 	}
 }
 
-// scalingTable compares commands on models of 250 and of 2,500 services.
+// scalingTable compares commands on models of 250 and of 2,500 services or replicas.
 func scalingTable(b bench) {
-	printHeading(2, "Family", "Command", "250 services", "2,500 services", "Ratio")
-	for _, family := range []string{"tree", "teams", "layers"} {
+	printHeading(2, "Family", "Command", "250", "2,500", "Ratio")
+	for _, family := range []string{"tree", "teams", "layers", "fleet"} {
 		smallModel := b.generate(family, 250)
 		largeModel := b.generate(family, 2500)
 		for _, command := range []string{"check", "eval", "explain", "simulate --method plain --runs 20"} {

@@ -149,16 +149,16 @@ func (s *Structure) Phases(t *Target) (distributions []string, groups []*Group) 
 func BuildExact(
 	ctx context.Context, sys *model.System, root model.Target, limits Limits, full bool,
 ) (*Structure, *Target, error) {
-	return buildExact(ctx, sys, root, Plan{Limits: limits}, full)
+	return buildExact(ctx, sys, root, Plan{Limits: limits, EveryMember: true}, full)
 }
 
-// BuildInOrder is BuildExact, and tells apart the members of a standby that are never repaired. They fail in order.
+// BuildInOrder is BuildExact for a diagram that is evaluated at many points in time. So it merges identical components
+// into a [Population] wherever it can. It tells apart the members of a standby that are never repaired, which fail in order.
 func BuildInOrder(ctx context.Context, sys *model.System, root model.Target, limits Limits) (*Structure, *Target, error) {
-	return buildExact(ctx, sys, root, Plan{Limits: limits, sparesInOrder: true}, false /* full */)
+	return buildExact(ctx, sys, root, Plan{Limits: limits, sparesInOrder: true, countsSmallGates: true}, false /* full */)
 }
 
 func buildExact(ctx context.Context, sys *model.System, root model.Target, plan Plan, full bool) (*Structure, *Target, error) {
-	plan.EveryMember = true
 	plan.exactOnly = true
 	// Drop all other settings of the target, such as its opening hours.
 	root = model.Target{Name: root.Name, Kind: root.Kind, Node: root.Node, UpAt: root.UpAt}
