@@ -76,7 +76,7 @@ func (a *Analyzer) focusedIn(ctx context.Context, story summary.Story, r model.R
 	x := summary.NewFocused(r, f)
 	a.engines().DivideOutages(ctx, a.System, x, false /* may simulate */)
 	if method == Exact && x.IsRough() {
-		x.Budget = nil
+		return summary.NewFocused(r, f)
 	}
 	return x
 }

@@ -68,8 +68,8 @@ func pairedLossSaving(before, after Rating) (saving model.Estimate, known bool) 
 	return model.Estimate{Value: scale * change.Value, Low: scale * change.High, High: scale * change.Low}, true
 }
 
-// CausesAfter returns the causes of the loss that remains after some edits, or nil if they are unknown. Their amounts are
-// NaN. r must have a focus.
+// CausesAfter returns the triggers of the loss that remains after some edits, or nil if they are unknown. Their amounts
+// are NaN. r must have a focus.
 func (r *Rater) CausesAfter(ctx context.Context, edits []model.Edit) []model.Cost {
 	x := r.focused
 	if edits != nil {
@@ -84,10 +84,10 @@ func (r *Rater) CausesAfter(ctx context.Context, edits []model.Edit) []model.Cos
 			return nil
 		}
 		x = summary.NewFocused(found.Results[0], x.Focus)
-		r.Engines.DivideOutages(ctx, changed, x, true /* may simulate */)
+		r.Engines.findTriggers(ctx, changed, x, true /* may simulate */)
 	}
 	var causes []model.Cost
-	for _, c := range x.Budget {
+	for _, c := range x.ByTrigger().Budget {
 		c.Down = math.NaN()
 		c.Low, c.High = 0, 0
 		causes = append(causes, c)

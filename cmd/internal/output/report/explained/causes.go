@@ -62,13 +62,13 @@ func (v TargetView) dividedCauses() layout.Block {
 		failing, single := v.failsAlone(c)
 		return single && partialShare(failing) != ""
 	})
-	showsOutages := v.accountsForOutages(rows)
+	started := v.outagesStarted(rows)
 	largest := max(rows[0].Share, rest.Share) // the share of the longest bar
-	for _, c := range rows {
+	for i, c := range rows {
 		mark := unmarked
 		var outages, impact, origin string
-		if showsOutages {
-			outages = v.outagesOf(c)
+		if started != nil {
+			outages = v.outagesText(started[i])
 		}
 		if failing, single := v.failsAlone(c); single {
 			mark = singleMark + " "
@@ -113,7 +113,7 @@ func (v TargetView) dividedCauses() layout.Block {
 	if v.InProbabilities() {
 		return t.WithInlineCaption("Causes of failure")
 	}
-	return t.WithInlineCaption("Causes of " + v.Loss().Focus.Noun())
+	return t.WithInlineCaption(v.Loss().Heading(""))
 }
 
 // waitSentences says how much of the downtime is spent waiting for each standby of services to fail over. It leaves out
@@ -152,90 +152,6 @@ func causeFootnotes(anySingle, anyPartial bool, unlisted []string) []string {
 	return lines
 }
 
-// accountsForOutages reports whether the outages that some rows start would give a true picture. The outages of a
-// failover count for the failures that start it, so its row lacks them.
-func (v TargetView) accountsForOutages(rows []summary.Cause) bool {
-	const most = 0.8
-	listed := 0.0
-	hasBlank := false
-	for _, c := range rows {
-		share := v.shareOfOutages(c)
-		if share == 0 && c.Cost.Cause == "takeover" && c.Share >= summary.LargeShare {
-			return false
-		}
-		listed += share
-		hasBlank = hasBlank || share == 0
-	}
-	return !hasBlank || listed >= most
-}
-
-// shareOfOutages returns the share of all outages that a cause starts. It is 0 if the cause only prolongs outages, or if
-// the share is unknown.
-func (v TargetView) shareOfOutages(c summary.Cause) (share float64) {
-	for _, entry := range c.Entries {
-		isJoined := entry.Cause == "takeover" && entry.Modes != nil      // see summary.JoinFailovers
-		startsFailovers := summary.FailoverReason(v.System, entry) != "" // Their downtime is in another row.
-		// The outages of several failure modes are known only together.
-		if isJoined || startsFailovers || v.hasSeveralModes(entry) {
-			return 0
-		}
-		// Look for the component as a whole, and skip the entries for its single failure modes.
-		i := slices.IndexFunc(v.Importance, func(event model.Importance) bool {
-			isFailureMode := event.Mode
-			return event.Name == v.starterOf(entry) && event.Cause == entry.Cause && !isFailureMode
-		})
-		if i < 0 || v.Importance[i].Low != nil { // a simulated share is less precise than the number of outages
-			continue
-		}
-		if shareStarted := v.Importance[i].Outages; shareStarted > 0 {
-			share += shareStarted
-		}
-	}
-	return share
-}
-
-// outagesOf writes how many outages per year a cause starts, or "".
-func (v TargetView) outagesOf(c summary.Cause) string {
-	share := v.shareOfOutages(c)
-	rate, known := v.Find(model.Outages)
-	switch {
-	case share == 0 || !known:
-		return ""
-	case quantity.FormOf(rate) != quantity.Plain: // the rate is not exact
-		return quantity.Shown(quantity.Derived(rate, model.Outages, rate.Value*share))
-	}
-	return v.numberText(rate.Value * share)
-}
-
-// hasSeveralModes reports whether the component or service of a cause has separate rows for its failure modes.
-func (v TargetView) hasSeveralModes(cause model.Cost) bool {
-	return slices.ContainsFunc(v.Budget, func(c model.Cost) bool {
-		return c.Subject() == cause.Subject() && c.Cause == cause.Cause && c.Modes != nil && len(*c.Modes) > 1
-	})
-}
-
-// starterOf returns the name of the entry in v.Importance that counts the outages that a cause starts, or "". That is
-// usually the name of the cause itself.
-//
-// The exception is the detection time of a component, such as "db: not noticed". If v.Importance has no entry
-// for it, the outages of "db" go to whichever of the two causes has more downtime.
-func (v TargetView) starterOf(cause model.Cost) string {
-	component := cause.Subject() // "db" for both "db" and "db: not noticed"
-	lacksEntry := func(name string) bool {
-		return name == component || !slices.ContainsFunc(v.Importance, func(i model.Importance) bool { return i.Name == name })
-	}
-	if !lacksEntry(cause.Name) {
-		return cause.Name
-	}
-	isLarger := func(c model.Cost) bool {
-		return c.Subject() == component && c.Cause == cause.Cause && c.Share > cause.Share && lacksEntry(c.Name)
-	}
-	if slices.ContainsFunc(v.Budget, isLarger) {
-		return ""
-	}
-	return component
-}
-
 // placeOf returns the line that declares a cause, or "" if the causes that c sums up are on different lines.
 func (v TargetView) placeOf(c summary.Cause) string {
 	pos := v.positionOf(c.Cost)
@@ -267,7 +183,6 @@ func (v TargetView) positionOf(cause model.Cost) model.Pos {
 // unlistedSinglePoints returns the labels of the service's single points of failure that none of the given rows of
 // causes marks.
 func (v TargetView) unlistedSinglePoints(rows []summary.Cause) []string {
-	type causeKey struct{ name, kind string }
 	listed := map[causeKey]bool{}
 	for _, c := range rows {
 		if _, isMarked := v.failsAlone(c); !isMarked {
