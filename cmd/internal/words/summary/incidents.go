@@ -2,10 +2,8 @@ package summary
 
 import (
 	"slices"
-	"strconv"
 
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
@@ -70,30 +68,4 @@ func isPlant(components []*model.Part) bool {
 		}
 	}
 	return 2*slow > len(declared)
-}
-
-// UncountedIncidents returns the remark for a service that CountsOnlyMachines. unavailability is its result, and
-// allowed is the largest unavailability that meets its SLOs. For a service that has no SLO, or misses one already,
-// allowed must be 1.
-func UncountedIncidents(unavailability model.Value, allowed float64) string {
-	const remark = "Counts no bad deploys or other incidents."
-	withIncident := func(down float64) float64 { return down + (1-down)*typicalIncident/model.Year }
-	down := withIncident(unavailability.Value)
-	low, high := down, down
-	if unavailability.Bounded {
-		low = withIncident(unavailability.Low)
-		high = withIncident(unavailability.High)
-	}
-	const roughest = 1.2 // the ratio of the bounds up to which two digits say something
-	if !(high <= roughest*low) {
-		return remark
-	}
-	available := strconv.FormatFloat(100*(1-down), 'f', quantity.Decimals(100*down, 2), 64) + " %"
-	if unavailability.Method != model.Exact {
-		available = "about " + available
-	}
-	if low > allowed {
-		available += " and miss the SLO"
-	}
-	return remark + " One 4 h incident a year would give " + available + "."
 }

@@ -84,6 +84,7 @@ func takesNumber(title string) bool {
 
 // labelOf returns the label for a declared or generated name. If title is "", it looks the title up.
 func (n *Names) labelOf(name, title string) label {
+	name = poolName(name)
 	parsed := model.ParseName(name)
 	if stem := strings.TrimSuffix(parsed.Declared, "[1]"); n.isSole[stem] {
 		parsed.Declared = stem
@@ -118,6 +119,33 @@ func (n *Names) labelOf(name, title string) label {
 		l.name = declared
 	}
 	return l
+}
+
+// poolName names a group without a name of its own after its replicas, so that "(api.pod[1], api.pod[2])" becomes
+// "api.pod". Any other name is unchanged. Stored results have only that text of [model.System.NameOf].
+func poolName(name string) string {
+	list, isGroup := strings.CutPrefix(name, "(")
+	if !isGroup {
+		return name
+	}
+	var members []model.Cost
+	for member := range strings.SplitSeq(strings.TrimSuffix(list, ")"), ", ") {
+		if member != "..." {
+			members = append(members, model.Cost{Name: member})
+		}
+	}
+	if len(lists.UniqueBy(members, func(c model.Cost) string { return model.Unindexed(c.Name) })) != 1 {
+		return name
+	}
+	return commonName(members)
+}
+
+// ShownFix is like Fix, whose wording is fixed because stored results contain it. It also names a pool after its replicas.
+func (n *Names) ShownFix(fix model.Improvement) model.Improvement {
+	if fix.Change == model.Retry {
+		fix.Subject.Name = poolName(fix.Subject.Name)
+	}
+	return n.Fix(fix)
 }
 
 // ownerOf returns the service or group in a name such as "web.pod", or "".

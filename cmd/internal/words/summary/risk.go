@@ -117,12 +117,19 @@ func (r *Risk) obstacleText() string {
 	return "could not be simulated"
 }
 
+// RareMiss is the share of missed windows below which a brief output gives no digits.
+const RareMiss = 0.01
+
 // MissedWindows describes a value of model.WindowMiss, as in "missed in about 39 % of months".
 func MissedWindows(v model.Value, detail quantity.Detail) string {
 	const nearlyAll = 0.995 // two digits would round this to 100 %
 	share := roughly(scaled(v, 100), detail)
-	if !v.Simplified && v.High >= nearlyAll && v.Low > 0.5 {
+	switch {
+	case v.Simplified:
+	case v.High >= nearlyAll && v.Low > 0.5:
 		share = fmt.Sprintf("over %.0f", math.Floor(100*v.Low))
+	case v.High < RareMiss && detail == quantity.Brief:
+		share = "under 1"
 	}
 	windows := quantity.Period(v.At) + " windows"
 	switch v.At {
@@ -137,6 +144,9 @@ func MissedWindows(v model.Value, detail quantity.Detail) string {
 // aboutError is the largest relative error of a number after "about".
 const aboutError = 0.1
 
+// widestRange is the largest ratio of two bounds that a brief output shows. Rounded outward, it stays below 10.
+const widestRange = 8
+
 // roughly writes a simulated number as "about 39", as its confidence interval "2.1 to 3.4", or as "under 0.015". If
 // its error is unknown, so that the interval does not hold, it writes "≈ 39".
 func roughly(v model.Value, detail quantity.Detail) string {
@@ -148,7 +158,7 @@ func roughly(v model.Value, detail quantity.Detail) string {
 	switch {
 	case v.Simplified:
 		return quantity.ApproxSign + " " + quantity.Significant(v.Value, digits)
-	case v.Low <= 0:
+	case v.Low <= 0, detail == quantity.Brief && v.High > widestRange*v.Low:
 		const negligible = 0.001
 		return "under " + outward(max(v.High, negligible), math.Ceil)
 	case detail == quantity.Brief && max(v.Value/v.Low, v.High/v.Value) <= 1+aboutError:

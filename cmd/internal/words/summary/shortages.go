@@ -44,10 +44,10 @@ func (n *Names) Culprits(l model.Loss) string {
 	return strings.Join(append([]string{inside}, clauses...), ", and ")
 }
 
-// shortName returns the title of what falls short. A replica is clearer by its name.
+// shortName returns the title of what falls short. A replica or a copy has the label that it has among the causes.
 func (n *Names) shortName(s model.Shortage) string {
 	if model.Unindexed(s.Name) != s.Name {
-		return s.Name
+		return n.Label(s.Name)
 	}
 	return n.Title(s.Name, false /* numbered */)
 }

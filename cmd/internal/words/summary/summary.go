@@ -24,6 +24,7 @@ type Summary struct {
 
 	detail    quantity.Detail
 	manyNines bool // the service has more than nine nines of availability or durability
+	causeLine int  // where AddCause inserts its line
 }
 
 // A Shown is a value of a service that appears in some output.
@@ -54,6 +55,8 @@ type Line struct {
 type Options struct {
 	Timed  bool // the user asked about a period, or the model has a mission
 	Detail quantity.Detail
+
+	OnlyMachines bool // see CountsOnlyMachines
 }
 
 // Of returns the summary of one service. The headline and the first lines are about reliability, durability or
@@ -80,11 +83,15 @@ func Of(service Service, opts Options) Summary {
 	b.addMissionResults(opts)
 	b.addLikelyRange()
 	b.addWrongAnswersAndMaintenance()
-	if service.Optional != nil {
-		b.addLine("Not counted", "outages of "+model.JoinNames(service.Optional), "(optional)")
-	}
+	b.causeLine = len(b.Lines)
+	b.addUncounted(opts)
 	b.addCost()
 	return b.Summary
+}
+
+// AddCause adds the line that replaces a table with only one cause.
+func (s *Summary) AddCause(text ...string) {
+	s.Lines = slices.Insert(s.Lines, s.causeLine, Line{Label: "Cause", Text: text})
 }
 
 // A builder writes the summary of one service.
@@ -368,7 +375,7 @@ func (b *builder) addOutages() {
 	if length := b.showMeasure(model.MeanOutage); length != "" {
 		phrases = append(phrases, length+" each on average")
 		if differs {
-			phrases = append(phrases, b.show(b.service, total)+" in total")
+			phrases = append(phrases, b.show(b.service, total)+" per year in total")
 			b.Shown[len(b.Shown)-1].Derived = true // It is not the downtime.
 		}
 	}
@@ -450,6 +457,23 @@ func (b *builder) addWrongAnswersAndMaintenance() {
 	}
 	if v, known := b.service.finiteValue(model.Planned); known && v.Value > 0 {
 		b.addLine("Planned downtime", b.show(b.service, v)+" per year", "(announced, and not included above)")
+	}
+}
+
+// addUncounted adds the line for what the result leaves out, if anything.
+func (b *builder) addUncounted(opts Options) {
+	var text []string
+	if b.service.Optional != nil {
+		text = []string{"outages of " + model.JoinNames(b.service.Optional), "(optional)"}
+	}
+	if _, known := b.service.Find(model.Unavailability); known && opts.OnlyMachines && b.Measure == model.Availability {
+		if text != nil {
+			text[len(text)-1] += ";"
+		}
+		text = append(text, "bad deploys and other incidents, which often take hours")
+	}
+	if text != nil {
+		b.addLine("Not counted", text...)
 	}
 }
 

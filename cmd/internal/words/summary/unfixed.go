@@ -2,6 +2,7 @@ package summary
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -40,16 +41,6 @@ func Reduces(x *model.Explanation, fix model.Improvement, c Cause) bool {
 		return SavedShare(x, fix)-ofGroup >= leastDomainReduction*c.Share
 	}
 	return SavedShare(x, fix) >= leastReduction*c.Share
-}
-
-// AimedShare returns the share of the downtime that the causes have at which a fix is aimed.
-func AimedShare(x *model.Explanation, fix model.Improvement) (share float64) {
-	for _, cost := range x.Budget {
-		if actsOn(x, fix, Cause{Cost: cost, Entries: []model.Cost{cost}}) {
-			share += cost.Share
-		}
-	}
-	return share
 }
 
 // replicatesCulprit reports whether c is a failure domain, and fix replicates a single point of failure in it to another
@@ -260,18 +251,34 @@ func HasSpareHint(sys *model.System) bool {
 	return false
 }
 
-// spareRemarkStart begins each SpareRemark.
+// spareRemarkStart begins the remark of SuggestSpare.
 const spareRemarkStart = "largest cause: "
 
-// SpareRemark returns the SpareHint for the largest cause behind a missed requirement as a remark on its verdict, or "".
-func SpareRemark(sys *model.System, largest model.Cost) string {
-	if hint := SpareHint(sys, largest); hint != "" {
-		return spareRemarkStart + hint
+// SuggestSpare adds the SpareHint for the largest cause behind a missed requirement to the remarks of its verdict, and
+// the spare to its fixes of unknown effect. It does nothing if the cause has no such hint.
+func SuggestSpare(sys *model.System, v *model.Verdict, largest model.Cost) {
+	hint := SpareHint(sys, largest)
+	if hint == "" {
+		return
 	}
-	return ""
+	v.Remarks = append(v.Remarks, spareRemarkStart+hint)
+	v.OpenFixes = append(slices.Clip(v.OpenFixes), model.Improvement{
+		Subject:        model.Event{Name: largest.Subject(), Title: largest.Title, Cause: largest.Cause, Pos: largest.Pos},
+		Parts:          countInSeries(sys, partOf(sys, largest)),
+		Change:         model.OneMore,
+		AddsSpare:      true,
+		Unavailability: math.NaN(),
+	})
 }
 
-// IsSpareRemark reports whether a remark on a verdict comes from SpareRemark.
+// SuggestsSpare reports whether SuggestSpare has added a spare to v. The solver proposes none for replicas in series.
+func SuggestsSpare(sys *model.System, v *model.Verdict) bool {
+	return slices.ContainsFunc(v.OpenFixes, func(fix model.Improvement) bool {
+		return fix.AddsSpare && SpareHint(sys, model.Cost{Name: fix.Subject.Name, Cause: fix.Subject.Cause}) != ""
+	})
+}
+
+// IsSpareRemark reports whether a remark on a verdict comes from SuggestSpare.
 func IsSpareRemark(remark string) bool { return strings.HasPrefix(remark, spareRemarkStart) }
 
 // countInSeries returns the number of the replicas of part, if each of them is needed, and otherwise 0. part may be nil.

@@ -67,7 +67,7 @@ func (c PlannedChange) Action(names *Names) string {
 	case m == nil && names == nil:
 		return c.String()
 	case m == nil:
-		return names.Fix(c.Improvement).String()
+		return names.ShownFix(c.Improvement).String()
 	case m.Raises:
 		return "raise " + m.Noun(names) + " from " + m.FromWords + " to " + m.ToWords
 	}

@@ -100,7 +100,7 @@ type classifiedFixes struct {
 }
 
 // classifyFixes sorts the fixes of the service by their effect. It drops those that change the downtime by less than
-// summary.LeastSaving. Without --all, it keeps only the helpful fixes that summary.Listed selects.
+// summary.LeastSaving. Without --all, it drops the harmful fixes, and keeps the helpful ones that summary.Listed selects.
 func (v TargetView) classifyFixes() classifiedFixes {
 	least := summary.LeastSaving
 	if v.FaultTree {
@@ -113,7 +113,7 @@ func (v TargetView) classifyFixes() classifiedFixes {
 		switch share := v.savedShare(fix); {
 		case fix.WithinNoise():
 			fixes.unclear = append(fixes.unclear, alike...)
-		case share <= -least:
+		case share <= -least && v.Complete:
 			if reason := summary.HarmReason(v.System, fix); reason != "" {
 				fixes.harmful = append(fixes.harmful, v.actionText(alike)+v.harmText(fix, -share)+". "+reason)
 			}
@@ -167,12 +167,6 @@ func (v TargetView) fixFootnotes(fixes classifiedFixes) []string {
 		listed = append(listed, alike[0])
 	}
 	lines := append(AdviceAssumptions(listed, NoFlagHint), Risks(&v.Report, listed)...)
-	if v.focused == nil && !v.InProbabilities() && slices.ContainsFunc(listed, v.savesWholeCombinations) {
-		lines = append(lines, "A fix can save more than the share of its cause, because the failures of a combination split its downtime.")
-	}
-	if slices.ContainsFunc(listed, v.coversFailedFailovers) {
-		lines = append(lines, "A further spare helps because the group tries it when a failover fails.")
-	}
 	// Explain the marks on simulated savings, unless the total downtime is simulated too.
 	hasInterval := func(fix model.Improvement) bool {
 		return quantity.FormOf(v.shownEffect(fix, v.savedShare(fix))) == quantity.Simulated
@@ -184,31 +178,6 @@ func (v TargetView) fixFootnotes(fixes classifiedFixes) []string {
 		lines = append(lines, "IF PERFECT is what the component would save if it never failed.")
 	}
 	return lines
-}
-
-// coversFailedFailovers reports whether a fix adds a spare to a standby whose failovers can fail, and saves clearly more
-// than all causes other than failovers have.
-func (v TargetView) coversFailedFailovers(fix model.Improvement) bool {
-	others := lists.Filter(v.Budget, func(c model.Cost) bool { return c.Cause != "takeover" })
-	return fix.Joins != "" && v.Names().MayNotSwitch(fix.Joins) && v.focused == nil && v.Budget != nil &&
-		v.savedShare(fix) > clearly*summary.Subtotal(others).Share+summary.LeastSaving
-}
-
-// clearly is the factor by which a saving must exceed a share for readers to wonder about it.
-const clearly = 1.2
-
-// savesWholeCombinations reports whether a fix saves clearly more than its causes have, and the listed combinations of
-// failures account for the difference.
-func (v TargetView) savesWholeCombinations(fix model.Improvement) bool {
-	own := summary.AimedShare(v.Explanation, fix)
-	if !(own > 0 && v.savedShare(fix) > clearly*own) || v.Cuts.Count == nil {
-		return false
-	}
-	joint := 0.0
-	for _, k := range v.listedCutGroups() {
-		joint += v.amountOf(k) / v.Down
-	}
-	return v.savedShare(fix)-own <= joint
 }
 
 // unlistedFixes returns the sentences that name a better scenario, and the fixes whose effect is unclear, harmful or unknown.
@@ -263,7 +232,7 @@ func LeftOutText(r *report.Report, open []model.Improvement) string {
 
 // Action returns a fix as an instruction, with titles in place of names. The result is safe to print.
 func Action(r *report.Report, fix model.Improvement) string {
-	return safe.Text(summary.NamesIn(r.System).Fix(fix).String())
+	return safe.Text(summary.NamesIn(r.System).ShownFix(fix).String())
 }
 
 // fewActions lists the first few fixes as instructions, and counts the others.
@@ -271,7 +240,7 @@ func fewActions(r *report.Report, fixes []model.Improvement) string {
 	names := summary.NamesIn(r.System)
 	var actions []string
 	for _, fix := range fixes {
-		actions = append(actions, safe.Text(names.Fix(fix).String()))
+		actions = append(actions, safe.Text(names.ShownFix(fix).String()))
 	}
 	return strings.Join(lists.Few(actions, report.MaxNames), "; ")
 }
@@ -389,6 +358,7 @@ func AdviceAssumptions(list []model.Improvement, flagHint string) []string {
 		if summary.FailsOverInstantly(fix) {
 			premises = append(premises, summary.AssumesInstantFailover)
 		}
+		fix.Storm = "" // The fix itself says that it risks one.
 		premises = append(premises, summary.Premise(fix))
 	}
 	if text := report.ListAssumptions(failover, flagHint, premises); text != "" {
@@ -397,18 +367,35 @@ func AdviceAssumptions(list []model.Improvement, flagHint string) []string {
 	return nil
 }
 
-// Risks returns a sentence for each retry storm and each warning that some of the fixes bring.
+// Risks returns one sentence for each retry storm and each warning that some of the fixes bring, apart from r.Warned.
 func Risks(r *report.Report, fixes []model.Improvement) []string {
 	var lines []string
-	for _, fix := range fixes {
-		for _, warning := range fix.Warnings {
-			lines = append(lines, "If you "+Action(r, fix)+", you get this warning: "+safe.Text(warning))
+	for _, warning := range WarningsOf(fixes) {
+		if slices.Contains(r.Warned, warning) {
+			continue
 		}
-		if fix.Storm != "" {
-			lines = append(lines, "With that change, "+safe.Text(fix.Storm))
+		var actions []string
+		for _, fix := range fixes {
+			if slices.Contains(fix.Warnings, warning) {
+				actions = append(actions, Action(r, fix))
+			}
+		}
+		if actions == nil {
+			lines = append(lines, "With that change, "+safe.Text(warning))
+		} else {
+			lines = append(lines, "If you "+lists.Or(lists.Unique(actions))+", you get this warning: "+safe.Text(warning))
 		}
 	}
-	return lists.Unique(lines)
+	return lines
+}
+
+// WarningsOf returns the distinct warnings and retry storms that some fixes bring.
+func WarningsOf(fixes []model.Improvement) (warnings []string) {
+	for _, fix := range fixes {
+		warnings = append(warnings, fix.Warnings...)
+		warnings = append(warnings, fix.Storm)
+	}
+	return lists.Unique(lists.WithoutEmpty(warnings...))
 }
 
 // savedShare returns the share of the unavailability that a fix saves. It is negative for a harmful fix.
@@ -478,10 +465,10 @@ func (v TargetView) simulatedNines(fix model.Improvement) model.Value {
 // components follow, as in " (same for db, cache)".
 func (v TargetView) actionText(alike []model.Improvement) string {
 	names := summary.NamesIn(v.System)
-	text := safe.Text(names.Fix(alike[0]).String())
+	text := safe.Text(names.ShownFix(alike[0]).String())
 	var others []string
 	for _, fix := range alike[1:] {
-		others = append(others, safe.Text(names.Fix(fix).Name()))
+		others = append(others, safe.Text(names.ShownFix(fix).Name()))
 	}
 	if len(others) > 0 {
 		text += " (same for " + lists.Join(others, maxSameChange) + ")"

@@ -1,6 +1,7 @@
 package explained
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/big"
@@ -31,13 +32,19 @@ func (v TargetView) JointCutSets() layout.Block {
 	case c.Count == nil:
 		return layout.Block{Caption: []string{"There are too many combinations of failures (minimal cut sets) to count"}}
 	}
-	if listed := v.listedCutGroups(); len(listed) > 0 {
+	if listed := v.listedCutGroups(); len(listed) > 0 && (v.countsCutSets() || !v.repeatsOnlyCause(listed)) {
 		return v.cutGroupTable(listed)
 	}
 	if !v.countsCutSets() {
 		return layout.Block{}
 	}
 	return layout.Block{Caption: []string{v.cutSetCount()}, Footnotes: v.approximationNotes()}
+}
+
+// repeatsOnlyCause reports whether the service has one row of causes, and groups has one row for replicas of that cause.
+func (v TargetView) repeatsOnlyCause(groups []cutGroup) bool {
+	rows, rest := summary.Causes(v.OfLoss().Budget, v.Each)
+	return len(rows) == 1 && rest.Entries == nil && len(groups) == 1 && groups[0].array != ""
 }
 
 // countsCutSets reports whether the output says how many cut sets there are. It does if the user asked for them or
@@ -73,7 +80,8 @@ func (v TargetView) cutGroupTable(groups []cutGroup) layout.Block {
 // wantsCutSets reports whether the user asked for cut sets, directly or with --all.
 func (v TargetView) wantsCutSets() bool { return v.CutsAsked || v.Complete }
 
-// listedCutGroups returns the groups of cut sets that get a row in JointCutSets, at most v.Rows of them.
+// listedCutGroups returns the groups of cut sets that get a row in JointCutSets, at most v.Rows of them. They are
+// sorted by their amount, or in a fault tree by the probability of each set.
 // It leaves out the groups that cause a negligible share of v.Down, unless the user asked for cut sets.
 func (v TargetView) listedCutGroups() []cutGroup {
 	joint := v.Cuts.Joint
@@ -82,8 +90,14 @@ func (v TargetView) listedCutGroups() []cutGroup {
 		minListed = minCutShare
 	}
 	truncated := v.jointCutSetCount().Cmp(big.NewInt(int64(len(joint)))) > 0 // there are more sets than joint holds
+	groups := groupCuts(&v.Report, joint)
+	if !v.FaultTree {
+		// Compare in single precision, so that rounding errors do not reorder equal groups.
+		byAmount := func(a, b cutGroup) int { return cmp.Compare(float32(v.amountOf(b)), float32(v.amountOf(a))) }
+		slices.SortStableFunc(groups, byAmount)
+	}
 	var listed []cutGroup
-	for _, k := range groupCuts(&v.Report, joint) {
+	for _, k := range groups {
 		if len(listed) == v.Rows {
 			break
 		}
@@ -260,6 +274,7 @@ func (v TargetView) paths() layout.Block {
 type cutGroup struct {
 	first       string          // the events of the first set, as in "db[1] + db[2] + cache"
 	unindexed   string          // the same events without indexes, as in "2 of db + cache"
+	kinds       string          // like unindexed, but the same for any order of the events
 	array       string          // the array that all events belong to; "" if there are several
 	size        int             // the number of events in each set
 	members     map[string]bool // the events that occur in any of the sets
@@ -296,7 +311,7 @@ func groupCuts(r *report.Report, cuts []model.Cut) []cutGroup {
 	for _, c := range cuts {
 		k := newCutGroup(r, c)
 		// The key holds rounded numbers, so that rounding errors do not split a group.
-		key := k.unindexed + quantity.Number(c.Probability) + partialShare(c.Failing)
+		key := k.kinds + quantity.Number(c.Probability) + partialShare(c.Failing)
 		i, known := index[key]
 		if !known {
 			i = len(groups)
@@ -342,5 +357,7 @@ func newCutGroup(r *report.Report, c model.Cut) cutGroup {
 		}
 	}
 	k.unindexed = strings.Join(unindexed, " + ")
+	slices.Sort(unindexed)
+	k.kinds = strings.Join(unindexed, " + ")
 	return k
 }

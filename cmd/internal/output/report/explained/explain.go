@@ -5,14 +5,12 @@
 package explained
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"strings"
 
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
-	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
@@ -27,7 +25,7 @@ type Explained struct {
 	Explanations []model.Explanation
 	Chosen       []string        // the services that the text explains without --all; nil means all of them
 	Helpers      []string        // services that are not explained, because they are only dependencies of others
-	Verdicts     []model.Verdict // on the `survives` requirements, which name failures that a service must survive
+	Verdicts     []model.Verdict // on the `survives` requirements, for JSON
 	Columns      []string        // the importance measures to show
 	Rows         int             // the most rows in a list of cut sets
 	CutsAsked    bool            // the user asked for cut sets, so those that hardly matter are listed too
@@ -45,8 +43,8 @@ const (
 )
 
 // Document lays out the text of the report, which is the same for every width. The text explains each shown service.
-// If two services have the same results, the second only refers to the first. The text ends with the tables of calls,
-// detectors and `survives` requirements, the notes, and a suggested next command.
+// If two services have the same results, the second only refers to the first. The text ends with the tables of calls and
+// detectors, the notes, and a suggested next command.
 func (r *Explained) Document(int) *layout.Document {
 	shown, hidden := r.splitByShown()
 	slices.SortStableFunc(shown.Explanations, func(x, y model.Explanation) int { // the chosen services first
@@ -76,11 +74,11 @@ func (r *Explained) Document(int) *layout.Document {
 	misses, missValues := r.missesWithoutTables()
 	blocks = slices.Insert(blocks, 0, misses)
 	values = append(values, missValues...)
-	blocks = append(blocks, r.calls(), r.detectors(), r.requirements(), r.notShown(hidden))
+	blocks = append(blocks, r.calls(), r.detectors(), r.notShown(hidden))
 	notes := shown.explanationNotes(hidden, values, missing)
 	blocks = append(blocks, r.LimitedNotes(notes), shown.next())
 
-	approximate := slices.Contains(r.System.ApproximatedCalls(), true)
+	approximate := r.Complete && slices.Contains(r.System.ApproximatedCalls(), true)
 	header, legend := r.Heading(values, approximate)
 	if len(r.Explanations) == 0 { // There is no value whose accuracy it could give.
 		header = r.InputPhrases()
@@ -317,26 +315,6 @@ func (v TargetView) improveSuggestion() string {
 	return ""
 }
 
-// requirements lists the verdicts on the `survives` requirements, in the order of the file.
-func (r *Explained) requirements() layout.Block {
-	t := layout.Block{Align: "lll"}
-	byLine := func(a, b model.Verdict) int { return cmp.Compare(a.Requirement.Pos.Line, b.Requirement.Pos.Line) }
-	for _, v := range slices.SortedStableFunc(slices.Values(r.Verdicts), byLine) {
-		text := report.RequirementText(v.Requirement.Text, r.System.Targets[v.Requirement.Target].Name)
-		answer := "undecided"
-		switch v.Status {
-		case model.Pass:
-			answer = "met"
-		case model.Fail:
-			answer = safe.Text(verdict.SurvivalFailure(v))
-		}
-		place := r.PlaceText(v.Requirement.Pos)
-		t.Rows = append(t.Rows, []string{layout.StatusSymbol(v.Status) + " " + text, answer, place})
-	}
-	t.Rows = report.MergeCopyRows(t.Rows)
-	return t.WithCaption("Failures to survive")
-}
-
 // tablesWith returns all tables that explain a service, in the order of the output, from its summary to its fixes and
 // importance measures. The caller supplies the tables of causes and of cut sets. Empty tables are left out.
 func (v TargetView) tablesWith(causes, cutSets layout.Block) []layout.Block {
@@ -370,7 +348,9 @@ func (v TargetView) blocks() []layout.Block {
 func (v TargetView) SummaryBlock() layout.Block {
 	s := v.describe()
 	t := report.SummaryBlock(s, v.Diagnostics)
-	t.Footnotes = append(t.Footnotes, v.DefaultMission(s, v.Result)...)
+	if !summary.HasMission(v.System) {
+		t.Footnotes = v.DefaultMission(s, v.Result)
+	}
 	return t
 }
 

@@ -1,7 +1,6 @@
 package explained
 
 import (
-	"slices"
 	"strconv"
 
 	"nines/cmd/internal/output/layout"
@@ -11,17 +10,18 @@ import (
 )
 
 // calls lists each call that can fail at random, with the number of tries that its retries cause. Without
-// --all, the table is empty unless some call fails often enough to matter.
+// --all, the table is empty.
 func (r *Explained) calls() layout.Block {
+	if !r.Complete {
+		return layout.Block{}
+	}
 	t := layout.Block{Align: "lrrrr", Head: []string{"CALL", "FAILED", "TRIES", "MAX TRIES", "TIMED OUT"}}
 	// Retries multiply along a chain of callers. For each call, Chains returns the chain that causes the most tries.
 	chains := r.System.Chains()
 	approximated := r.System.ApproximatedCalls()
 	anyTimeout := false
-	matters := r.Complete
 	for i, c := range chains {
 		call := r.System.Nodes[c.Call].Call
-		matters = matters || r.isNotable(r.System.Through(call).Q)
 		late := ""
 		if call.Timeout > 0 {
 			late = quantity.Share(call.Late)
@@ -42,9 +42,6 @@ func (r *Explained) calls() layout.Block {
 			late,
 		})
 	}
-	if !matters {
-		return layout.Block{}
-	}
 	legend := "FAILED is the share of calls that fail after all retries. TRIES is the average number of tries per " +
 		"request to the first service, and MAX TRIES the number while the last one is down."
 	if anyTimeout {
@@ -52,11 +49,6 @@ func (r *Explained) calls() layout.Block {
 	}
 	t.Footnotes = []string{legend}
 	return t.WithInlineCaption("Calls and retries")
-}
-
-// isNotable reports whether a share of failed requests is at least 1 % of the unavailability of an explained service.
-func (r *Explained) isNotable(failed float64) bool {
-	return slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool { return failed >= 0.01*x.Down })
 }
 
 // detectors lists how fast and how accurate each failure detector is.

@@ -71,7 +71,7 @@ func (r *Improved) WholeChart() *chart.Table {
 		g.Finding = summary.UpperFirst(strings.Join(r.WholeActions(), "; ")) + "."
 	}
 	g.Below = fmt.Sprintf("Shorter bars are better. Each is relative to its limit, and is cut off at %d times that.", longest)
-	g.Caption = g.WithNote(strings.Join(r.wholeAssumptions(), " "))
+	g.Caption = g.WithNote(strings.Join(r.assumptions(r.wholeFixes()), " "))
 	g.Source = strings.Join(append(r.Phrases(), r.exactness()), " · ")
 	rowOf := func(name string, v *model.Verdict, sys *model.System) chart.Row {
 		row := chart.Row{Name: name, Texts: []string{briefResult(v, sys)}, Missed: v.Status == model.Fail}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report/explained"
@@ -33,7 +32,7 @@ func (r *Improved) Steps(p *model.Plan) layout.Block {
 	anyBreakEven := false
 	for _, s := range p.Steps {
 		mark := "  "
-		if s.Needed {
+		if s.Needed && marksSteps(p) {
 			mark = requiredMark + " "
 		}
 		cost, breakEven := stepPrice(p, &s)
@@ -56,13 +55,15 @@ func (r *Improved) Steps(p *model.Plan) layout.Block {
 	return t.DropEmptyColumns()
 }
 
-// takeoverHint names the flag that sets the failover time.
-const takeoverHint = " (set it with --takeover)"
+// marksSteps reports whether a plan has several steps, and its goal needs some of them.
+func marksSteps(p *model.Plan) bool {
+	return len(p.Steps) > 1 && slices.ContainsFunc(p.Steps, func(s model.Step) bool { return s.Needed })
+}
 
 // stepFootnotes returns the lines below the steps of a plan. anyBreakEven says that some step has a BREAK-EVEN price.
 func (r *Improved) stepFootnotes(p *model.Plan, anyBreakEven bool) []string {
 	var lines []string
-	if slices.ContainsFunc(p.Steps, func(s model.Step) bool { return s.Needed }) {
+	if marksSteps(p) {
 		legend := requiredMark + " Required: without it, no mix of the other changes tried reaches " + r.goalText(p) + "."
 		lines = append(lines, legend)
 	}
@@ -75,17 +76,24 @@ func (r *Improved) stepFootnotes(p *model.Plan, anyBreakEven bool) []string {
 		reached := planAvailability(p, p.Steps[half-1].Unavailability)
 		lines = append(lines, fmt.Sprintf("The first %d changes alone reach %s.", half, reached))
 	}
-	var changes []model.Improvement
+	changes := changesOf(p)
+	return slices.Concat(lines, explained.Risks(&r.Report, changes), r.assumptions(changes))
+}
+
+func changesOf(p *model.Plan) (changes []model.Improvement) {
 	for _, s := range p.Steps {
 		changes = append(changes, s.Improvement)
 	}
-	lines = append(lines, explained.Risks(&r.Report, changes)...)
-	if r.Command != "improve" { // other commands show plans too, but only improve suggests flags
-		return append(lines, explained.AdviceAssumptions(changes, explained.NoFlagHint)...)
+	return changes
+}
+
+// assumptions returns the sentence on what some changes assume. Other commands show plans too, but only improve has a
+// flag for the failover time.
+func (r *Improved) assumptions(changes []model.Improvement) []string {
+	if r.Command != "improve" {
+		return explained.AdviceAssumptions(changes, explained.NoFlagHint)
 	}
-	sentences := explained.AdviceAssumptions(changes, takeoverHint)
-	sentences = append(sentences, "--keep NAME excludes a component that you cannot change.")
-	return append(lines, strings.Join(sentences, " "))
+	return explained.AdviceAssumptions(changes, " (set it with --takeover)")
 }
 
 // stepPrice writes the monthly cost of a step, and the cost of an hour of downtime above which the step pays off.

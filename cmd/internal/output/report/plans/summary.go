@@ -23,7 +23,7 @@ import (
 // the limits of the search, and the remaining causes.
 func (r *Improved) SummaryBlock(p *model.Plan) layout.Block {
 	sentences := []string{downtimeAgainstBudget(p)}
-	if p.WindowMiss != nil {
+	if p.WindowMiss != nil && p.WindowMiss.Value >= summary.RareMiss {
 		sentences = append(sentences, windowMissText(p))
 	}
 	sentences = append(sentences, r.searchRemarks(p)...)

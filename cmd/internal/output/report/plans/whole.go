@@ -166,7 +166,7 @@ func (r *Improved) wholeRemarks() (sentences []string) {
 			sentences = append(sentences, safe.Text(strings.TrimSpace(reason)))
 		}
 	}
-	return lists.Unique(slices.Concat(sentences, explained.Risks(&r.Report, r.wholeFixes()), r.wholeAssumptions()))
+	return lists.Unique(slices.Concat(sentences, explained.Risks(&r.Report, r.wholeFixes()), r.assumptions(r.wholeFixes())))
 }
 
 // addedCost returns the change of the monthly running cost with r.Whole, or nil if the model has no prices.
@@ -187,14 +187,6 @@ func (r *Improved) wholeFixes() (fixes []model.Improvement) {
 		fixes = append(fixes, c.Fix())
 	}
 	return fixes
-}
-
-func (r *Improved) wholeAssumptions() []string {
-	hint := explained.NoFlagHint
-	if r.Command == "improve" {
-		hint = takeoverHint
-	}
-	return explained.AdviceAssumptions(r.wholeFixes(), hint)
 }
 
 // wholeValues returns the values in the table of the requirements.
