@@ -123,3 +123,18 @@ func TestComparedCauses(t *testing.T) {
 		}
 	}
 }
+
+func TestPoolName(t *testing.T) {
+	for name, want := range map[string]string{
+		"(api.pod[1], api.pod[2], api.pod[3])":  "api.pod",
+		"(a.p[1], a.p[2], a.p[3], a.p[4], ...)": "a.p",
+		"(r[2].api.pod[1], r[2].api.pod[2])":    "r[2].api.pod",
+		"(zone[1].pod, zone[2].pod)":            "zone.pod",
+		"(api.pod[1], api.vm[1])":               "(api.pod[1], api.vm[1])",
+		"api.pod[1]":                            "api.pod[1]",
+	} {
+		if got := poolName(name); got != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package explained
 import (
 	"math"
 	"math/big"
+	"slices"
 	"strings"
 	"testing"
 
@@ -293,6 +294,32 @@ func TestFixesNotCalculated(t *testing.T) {
 	r.Explanations[0].Untried = 1
 	if text := textOf(r, 80); !strings.Contains(text, "Fixes were not calculated") {
 		t.Errorf("got %s", text)
+	}
+}
+
+// TestRisks checks that a warning is given once, however many fixes bring it.
+func TestRisks(t *testing.T) {
+	const warning = "Retries multiply."
+	const storm = "shop risks a retry storm."
+	retry := func(callee string) model.Improvement {
+		subject := model.Event{Name: callee, Cause: "errors"}
+		return model.Improvement{Subject: subject, Change: model.Retry, Warnings: []string{warning}}
+	}
+	fixes := []model.Improvement{retry("a"), retry("b"), {Change: model.Retry, Storm: storm}}
+	r := &sampleExplanation().Report
+	want := []string{
+		"If you add one retry to calls to a or add one retry to calls to b, you get this warning: " + warning,
+		"With that change, " + storm,
+	}
+	if got := Risks(r, fixes); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := AdviceAssumptions(fixes, NoFlagHint); got != nil {
+		t.Errorf("got the assumptions %q, want none", got)
+	}
+	r.Warned = []string{warning}
+	if got := Risks(r, fixes); !slices.Equal(got, want[1:]) {
+		t.Errorf("after the warning: got %q, want %q", got, want[1:])
 	}
 }
 
