@@ -23,8 +23,7 @@ type Stacks struct {
 // A Series is a kind of segment, which has one color in all bars.
 type Series struct {
 	Name   string
-	Note   string // follows the name in the legend
-	IsRest bool   // it adds up minor items, and is gray
+	IsRest bool // it adds up minor items, and is gray
 }
 
 // A Stack is one bar.
@@ -76,7 +75,7 @@ func (g *Stacks) legend() []Key {
 		if s.IsRest && !g.isVisible(i) {
 			continue
 		}
-		keys = append(keys, Key{Name: s.Name + s.Note, Color: g.color(i), Block: true})
+		keys = append(keys, Key{Name: s.Name, Color: g.color(i), Block: true})
 	}
 	return keys
 }

@@ -3,8 +3,6 @@ package chart
 import (
 	"image/color"
 	"math"
-	"slices"
-	"strings"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -90,20 +88,6 @@ const (
 	maxRowsHeight = 960 // the greatest total height of the rows, unless a size is requested
 	maxNameShare  = 0.4 // the greatest share of the width that names may take
 )
-
-// WithNote returns the caption with one more sentence in its subtitle.
-func (k Caption) WithNote(sentence string) Caption {
-	k.Below = strings.TrimSpace(k.Below + " " + sentence)
-	return k
-}
-
-// barelyWraps reports whether slightly smaller text would keep the finding or the subtitle on one line.
-func (k Caption) barelyWraps(width vg.Length) bool {
-	const slightly = 1.12
-	width -= 2 * Margin
-	lengths := []vg.Length{Font{Size: textSize, Bold: true}.Width(k.Finding), Font{Size: textSize}.Width(k.Below)}
-	return slices.ContainsFunc(lengths, func(length vg.Length) bool { return length > width && length < slightly*width })
-}
 
 func (g *Table) legend(t *Theme) []Key {
 	used := map[Tone]bool{}

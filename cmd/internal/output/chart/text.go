@@ -106,25 +106,6 @@ func (t Font) Wrap(s string, width vg.Length) []string {
 	return lines
 }
 
-// clauseEnds puts a line break after each sentence, and after each requirement in a list.
-var clauseEnds = strings.NewReplacer(". ", ".\n", "; ", ";\n", "”, ", "”,\n", "” and ", "”\nand ")
-
-// wrapClauses is like Wrap, but breaks between sentences and requirements if that takes no more lines.
-func (t Font) wrapClauses(s string, width vg.Length) []string {
-	var lines []string
-	for clause := range strings.SplitSeq(clauseEnds.Replace(s), "\n") {
-		if last := len(lines) - 1; last >= 0 && t.Width(lines[last]+" "+clause) <= width {
-			lines[last] += " " + clause
-		} else {
-			lines = append(lines, t.Wrap(clause, width)...)
-		}
-	}
-	if filled := t.Wrap(s, width); len(filled) < len(lines) {
-		return filled
-	}
-	return lines
-}
-
 // The words that stay on one line with the number before them, and with the number after them.
 var (
 	unitWords = strings.Fields("% ns µs ms s min h d w mo y h/y nines seconds minutes hours days years")

@@ -95,9 +95,6 @@ func (d *drawing) edgeKeys(t *chart.Theme) []chart.Key {
 			keys = append(keys, chart.Key{Name: style.legend, Color: t.Muted, Dashes: style.dashes})
 		}
 	}
-	if slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Interrupted }) {
-		keys = append(keys, chart.Key{Name: "down until the failover", Color: t.Heat(1)})
-	}
 	if slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.ToCache }) {
 		keys = append(keys, chart.Key{Name: cacheStyle.legend, Color: t.Muted, Dashes: cacheStyle.dashes})
 	}
@@ -318,16 +315,11 @@ func (d *drawing) drawEdge(c draw.Canvas, t *chart.Theme, i int) {
 		return
 	}
 	ink := t.Muted
-	width := vg.Length(1.2)
-	if e.Interrupted {
-		ink = t.Heat(1)
-		width *= 2
-	}
 	passesFailures := (e.Relation < graph.Uses || e.ToCache) && !e.Covered
 	if e.ToCause || passesFailures && d.Nodes[e.To].Fails() && d.Nodes[e.From].Fails() {
 		ink = t.Alarm
 	}
-	c.SetLineStyle(draw.LineStyle{Color: ink, Width: width, Dashes: styleOf(e).dashes})
+	c.SetLineStyle(draw.LineStyle{Color: ink, Width: 1.2, Dashes: styleOf(e).dashes})
 	c.Stroke(d.curveThrough(path))
 	if !d.Sideways { // not a block diagram
 		c.FillPolygon(ink, d.arrowhead(i))

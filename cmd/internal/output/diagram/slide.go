@@ -31,7 +31,7 @@ func (d *drawing) Fits(width, height vg.Length) bool {
 
 // Arrange returns the most detailed version of the graph that is readable at a requested size. It first closes the
 // frames that repeat another, and then drops the details of the nodes and the edges to shared dependencies. If that is
-// not enough, it drops the nodes that matter least, and says so in the subtitle. A block diagram would be wrong without
+// not enough, it drops the nodes that matter least, and says so in a footnote. A block diagram would be wrong without
 // them, so it closes blocks instead. zoom is the factor by which the caller will magnify the picture.
 func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	// readable is the smallest acceptable scale. The size of text in pixels is proportional to scale times zoom. Above

@@ -1,6 +1,7 @@
 package diagram
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -26,6 +27,7 @@ const (
 // DOT returns the graph in the DOT language of Graphviz, with title as its label. Nodes that contain others become
 // clusters. Nodes that are down or marked get a color.
 func DOT(g *graph.Graph, title string) string {
+	g = cmp.Or(g.AsText, g)
 	var b strings.Builder
 	b.WriteString("digraph {\n")
 	fmt.Fprintf(&b, "  graph [label=%s, labelloc=t, fontname=Helvetica", quoteDOT(title))
@@ -97,6 +99,7 @@ func dotEdgeAttributes(e graph.Edge) string {
 // Mermaid returns the graph as a Mermaid flowchart with a title. Nodes that contain others become subgraphs. Nodes
 // that are down or marked get a color.
 func Mermaid(g *graph.Graph, title string) string {
+	g = cmp.Or(g.AsText, g)
 	var b strings.Builder
 	direction := "TD" // top down
 	if g.Sideways {

@@ -281,19 +281,19 @@ func (b *builder) addAvailability(box *Node, prefix string, r *model.Result) {
 }
 
 // describeParts fills in a box that represents identical parts. It sets their state, and adds
-// a line with the availability or reliability of a single part, including its failure domains.
+// a line with the availability or reliability of a single part, without its failure domains.
 // The box is down if no part is up, and degraded if only some are.
 //
 // The availability is left out if it is unknown or varies over the week, for a component that can fail to start or
 // ends up down for good, and for a failure domain that never fails.
 func (b *builder) describeParts(box *Node, parts []int) {
 	first := &b.System.Parts[parts[0]]
-	switch _, known := b.ownValue(parts[0]); {
+	switch down, known := b.ownValue(parts[0]); {
 	case b.graph.Failed:
 	case b.endsDown(first):
 		box.Lines = append(box.Lines, "can fail permanently")
 	case known && !isInfallibleDomain(first):
-		box.Lines = append(box.Lines, b.partLines(parts)...)
+		box.Lines = append(box.Lines, availabilityText(down))
 		box.values = append(box.values, model.Value{})
 	}
 	b.setNames(box, b.partNames(parts)...)

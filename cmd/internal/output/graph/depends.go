@@ -34,7 +34,6 @@ func Depends(s *Subject) (*Graph, error) {
 	})
 	b.attachCauses()
 	b.nameDomainsInVictims()
-	b.markInterruptions()
 	return g, nil
 }
 
@@ -224,6 +223,9 @@ func (b *builder) replicasText(group int) string {
 func (b *builder) groupLines(group int) []string {
 	n := &b.nodes[group]
 	text := groupNames[n.Kind]
+	if n.Kind == model.Pool && b.isCache(group) {
+		text = "cache"
+	}
 	switch {
 	case b.operations[group] != "":
 		return nil // see describeStore

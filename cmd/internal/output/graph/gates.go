@@ -20,6 +20,13 @@ var groupNames = map[model.NodeKind]string{
 // isGroup reports whether n is a redundant group, such as a pool or a quorum.
 func isGroup(n *model.Node) bool { return groupNames[n.Kind] != "" }
 
+// isCache reports whether some dependency is reached via the model node.
+func (b *builder) isCache(node int) bool {
+	return slices.ContainsFunc(b.nodes, func(n model.Node) bool {
+		return n.Kind == model.Cached && b.System.Original(n.Children[0]) == node
+	})
+}
+
 // isInline reports whether n is an unnamed operator, such as "and" or "else". The dependency view has no box for such
 // a node, and links to its children instead.
 func isInline(n *model.Node) bool { return n.Name == "" && n.Kind != model.Leaf && !isGroup(n) }

@@ -141,14 +141,13 @@ const (
 
 // An Edge leads from a node to one of its dependencies.
 type Edge struct {
-	From, To    int // indexes into Graph.Nodes
-	Relation    Relation
-	Label       string
-	Weighted    bool // the label is a share of the requests
-	ToCause     bool // it leads to a cause of downtime that is not a dependency, such as maintenance
-	Interrupted bool // the dependency is down until a failover is over
-	Covered     bool // the dependency is one of some alternatives, which together withstand the failures
-	ToCache     bool // it is a soft dependency on a cache
+	From, To int // indexes into Graph.Nodes
+	Relation Relation
+	Label    string
+	Weighted bool // the label is a share of the requests
+	ToCause  bool // it leads to a cause of downtime that is not a dependency, such as maintenance
+	Covered  bool // the dependency is one of some alternatives, which together withstand the failures
+	ToCache  bool // it is a soft dependency on a cache
 }
 
 // isPlain reports whether e is a hard dependency without any condition.
@@ -161,7 +160,7 @@ func (e Edge) isChoice() bool { return e.Relation == SomeOf && !e.Weighted && !e
 type Graph struct {
 	Nodes    []Node
 	Edges    []Edge
-	Note     string // sentences for the subtitle
+	Note     string // sentences for the footnotes
 	Finding  string // names the largest cause, if the colors cannot show it
 	Sideways bool   // the graph is a block diagram, which reads from left to right
 	Nested   bool   // the graph has only boxes within boxes, and no edges
@@ -170,6 +169,7 @@ type Graph struct {
 
 	Blames  []Blame // for each of Subject.Impacts
 	Outline *Graph  // the block diagram with one block less opened, or nil
+	AsText  *Graph  // replaces the graph in DOT and Mermaid, whose nodes must stay the same between versions; may be nil
 }
 
 // addNote appends a sentence to the graph's note.

@@ -27,7 +27,7 @@ func (b *builder) nameDomainsInVictims() {
 	b.addPlacements(placements, b.partNames(b.Down))
 	for _, cause := range b.boxesFor(b.undrawnCauses(g)) {
 		if cause.Kind == Domain && cause.Share >= minMarked {
-			if boxes := holdersIn(g).of(b.affectedBy(cause.events)); len(boxes) == 1 { // Its value includes the domain, unlike its share.
+			if boxes := holdersIn(g).of(b.affectedBy(cause.events)); len(boxes) == 1 {
 				g.Nodes[boxes[0]].addFinding(cause.Name + " adds " + b.shareText(cause.Share))
 			}
 			for _, e := range b.withAllCopies(cause.events) {

@@ -144,68 +144,55 @@ func chartTitle(service, topic string) string {
 	return service + ": " + topic
 }
 
-// GraphCaption returns the caption of an architecture diagram, whose colors come from the first explanation in list.
-// hasMarks says whether any of its boxes is marked as one of the largest causes. mission is the period over which they
-// show their reliability, or 0.
-func GraphCaption(d Design, list []model.Explanation, mission float64, hasMarks bool) chart.Caption {
+// PlainCaption returns the caption of a diagram without colors, such as that of the failure domains. mission is the
+// period over which its boxes show their reliability, or 0.
+func PlainCaption(d Design, list []model.Explanation, mission float64) chart.Caption {
 	k := chart.Caption{Head: d.Source[0], Source: longRunSource(d)}
+	switch {
+	case mission > 0:
+		k.Below = "A bare percentage is a reliability over " + quantity.Period(mission) +
+			"; that of a component assumes that it runs all the time."
+	case d.Focused == nil && len(list) > 0 && list[0].At > 0: // At is set only if nothing is repaired
+		measure := "Probability of being up"
+		if summary.HasPartialFailures(&list[0]) {
+			measure = "Probability that a request succeeds"
+		}
+		k.Below = measure + " at the end of the " + quantity.Period(list[0].At) + " mission."
+	}
+	return k
+}
+
+// GraphCaption is like PlainCaption for a diagram whose colors come from the first explanation in list. Its finding
+// says what they mean. hasMarks says whether any box is marked as one of the largest causes.
+func GraphCaption(d Design, list []model.Explanation, mission float64, hasMarks bool) chart.Caption {
+	k := PlainCaption(d, list, mission)
 	if len(list) == 0 {
 		return k
 	}
 	x := &list[0]
 	service := namesIn(d).Label(x.Target.Name)
-	if d.Focused != nil {
-		k.Below = focusColorsText(d.Focused, service, mission, hasMarks)
+	lead := "No box stands out among the causes of "
+	if hasMarks {
+		lead = "Color marks the largest causes of "
+	}
+	switch {
+	case d.Focused != nil:
+		if d.Focused.Budget != nil {
+			k.Finding = lead + "the " + d.Focused.Focus.Divided() + " of " + service + "."
+		}
 		k.Source = sourceNote(accuracyOf(d.Focused.Shown()), d)
-		return k.WithNote(d.Focused.Remark()).WithNote(hoursNote(d, x.Target))
-	}
-	if summary.DescribesOnlyTheEnd(d.System, x) {
+		k = k.WithNote(d.Focused.Remark())
+	case summary.DescribesOnlyTheEnd(d.System, x):
 		return k.WithNote("Some failures are permanent, so " + service + " has no yearly downtime.")
-	}
-	k.Below = graphColorsText(x, service, hasMarks)
-	if k.Below == "" {
+	case x.At > 0:
+		k.Finding = lead + "failure."
+	case len(x.Budget) == 0:
 		return k
+	default:
+		downtime, _ := x.Find(model.Downtime)
+		k.Finding = fmt.Sprintf("%sdowntime of %s (%s per year).", lead, service, timeText(downtime))
 	}
 	return k.WithNote(hoursNote(d, x.Target))
-}
-
-// colorsLead begins the sentence on the colors of a diagram.
-func colorsLead(hasMarks bool) string {
-	if hasMarks {
-		return "Color marks the largest causes of"
-	}
-	return "No box stands out among the causes of"
-}
-
-// focusColorsText says what the numbers and the colors of a diagram of the loss x mean.
-func focusColorsText(x *summary.Focused, service string, mission float64, hasMarks bool) string {
-	var sentences []string
-	if mission > 0 {
-		sentences = append(sentences, "A bare percentage is a reliability over "+quantity.Period(mission)+
-			"; that of a component assumes that it runs all the time.")
-	}
-	if x.Budget != nil {
-		sentences = append(sentences, colorsLead(hasMarks)+" the "+x.Focus.Divided()+" of "+service+".")
-	}
-	return strings.Join(sentences, " ")
-}
-
-// graphColorsText says what the colors of an architecture diagram mean, which come from x. It returns ""
-// if the causes of downtime (Budget) are unknown.
-func graphColorsText(x *model.Explanation, service string, hasMarks bool) string {
-	lead := colorsLead(hasMarks)
-	if mission := x.At; mission > 0 { // At is set only if nothing is repaired
-		measure := "Probability of being up"
-		if summary.HasPartialFailures(x) {
-			measure = "Probability that a request succeeds"
-		}
-		return measure + " at the end of the " + quantity.Period(mission) + " mission. " + lead + " failure."
-	}
-	if len(x.Budget) == 0 {
-		return ""
-	}
-	downtime, _ := x.Find(model.Downtime)
-	return fmt.Sprintf("%s downtime of %s (%s per year).", lead, service, timeText(downtime))
 }
 
 // AsInAlert returns a copy of some values of a service, in which the prediction that the [Alert] quotes replaces another

@@ -370,7 +370,6 @@ func stacked(k chart.Caption, bars []comparedBar, names *summary.Names) *chart.S
 		if series.IsRest {
 			series.Name = "other causes"
 		}
-		var segments []chart.Segment
 		for i, cause := range row.Causes {
 			if len(bars[i].causes) == 0 {
 				continue
@@ -379,11 +378,7 @@ func stacked(k chart.Caption, bars []comparedBar, names *summary.Names) *chart.S
 			if cause.Entries != nil {
 				segment = chart.Segment{Amount: cause.Share * bars[i].Total, Text: bars[i].write(cause)}
 			}
-			segments = append(segments, segment)
 			g.Bars[i].Segments = append(g.Bars[i].Segments, segment)
-		}
-		if bars[0].ownNames == nil {
-			series.Note = changeNote(segments)
 		}
 		g.Series = append(g.Series, series)
 	}
@@ -398,17 +393,4 @@ func stacked(k chart.Caption, bars []comparedBar, names *summary.Names) *chart.S
 		return stacked(k.WithNote(notShown(len(sorted)-n, "option")+"."), sorted[:n], names)
 	}
 	return g
-}
-
-// changeNote gives the amounts of a cause in two designs, if one is so much smaller that its segment may have no label.
-func changeNote(segments []chart.Segment) string {
-	const muchLarger = 3
-	if len(segments) != 2 {
-		return ""
-	}
-	from, to := segments[0], segments[1]
-	if least := min(from.Amount, to.Amount); least == 0 || max(from.Amount, to.Amount) < muchLarger*least {
-		return ""
-	}
-	return ": " + from.Text + " → " + to.Text
 }

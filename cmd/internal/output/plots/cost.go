@@ -100,9 +100,12 @@ func Cost(list []Design) *chart.Table {
 			meets = "is known to meet"
 		}
 		g.Finding = "The cheapest option is " + cheapest.Name + ", at " + cheapest.CostText(currency) +
-			", but none " + meets + " all requirements." + cheapest.SameCost(options)
+			", but none " + meets + " all requirements."
+		g.Caption = g.WithNote(strings.TrimSpace(cheapest.SameCost(options)))
 	default:
-		g.Finding = summary.CheapestFinding(options, best, service, currency)
+		finding, ties := cheapestFinding(options, best, service, currency)
+		g.Finding = finding
+		g.Caption = g.WithNote(ties)
 		g.Rows[best].Bold = true
 	}
 	g.Shorter = func(n int) *chart.Table {
@@ -197,4 +200,15 @@ func costRow(d Design, option summary.Option, measures []model.Measure, hasNines
 		row.Texts = append(row.Texts, verdict)
 	}
 	return row
+}
+
+// cheapestFinding returns one sentence on the cheapest option, and a note on those that are as good and cost the same.
+func cheapestFinding(options []summary.Option, best int, service, currency string) (finding, ties string) {
+	chosen := options[best]
+	isTied := func(o summary.Option) bool {
+		return o.Status == chosen.Status && !o.MissesOthers() && chosen.SameCost([]summary.Option{o}) != ""
+	}
+	untied := slices.DeleteFunc(slices.Clone(options), isTied)
+	best -= len(lists.Filter(options[:best], isTied))
+	return summary.CheapestFinding(untied, best, service, currency), strings.TrimSpace(chosen.SameCost(lists.Filter(options, isTied)))
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/verdict"
@@ -32,7 +31,7 @@ func SimulatedLifetime(d Design, r *model.Result) *chart.Distribution {
 	return g
 }
 
-const outageSubtitle = "A curve gives the share of outages that last longer than each length."
+const outageLabel = "Share of outages that last longer than each length"
 
 // Outages returns a chart of the simulated outage lengths of r: the share of outages that last longer than each
 // length, and a histogram.
@@ -45,11 +44,11 @@ func Outages(d Design, r *model.Result) *chart.Distribution {
 		BinNote: "Share of outages of each length",
 	}
 	g.Head = title + ": how long outages last"
-	g.Below = outageSubtitle
+	g.Panel = outageLabel
 	g.Marks = recoveryMarks(d.System, r.Target.Name)
 	if len(g.Marks) > 0 {
 		g.Limit = g.Marks[0].At
-		g.Below = strings.TrimSpace(recoveryVerdict(d.Story, r.Target.Name) + " " + g.Below)
+		g.Caption = g.WithNote(recoveryVerdict(d.Story, r.Target.Name))
 	}
 	fillDistribution(g, d, r.Spread.Outage)
 	lengths := r.Spread.Outage
@@ -65,8 +64,8 @@ func Outages(d Design, r *model.Result) *chart.Distribution {
 	return g
 }
 
-func downtimeSubtitle(periods string) string {
-	return "Share of " + periods + " with more than each amount of downtime."
+func downtimeLabel(periods string) string {
+	return "Share of " + periods + " with more than each amount of downtime"
 }
 
 // Downtime shows the distribution of the downtime in a time window, such as 30 days, and marks the error budgets.
@@ -86,7 +85,7 @@ func Downtime(d Design, r *model.Result) *chart.Distribution {
 	if w.Length == model.Year {
 		g.Head = title + ": downtime per year"
 	}
-	g.Below = downtimeSubtitle(periods)
+	g.Panel = downtimeLabel(periods)
 	g.Caption = g.WithNote(longRunNote(d))
 	budgets := windowBudgets(w, d.System, r.Target.Name)
 	for _, b := range budgets {
@@ -211,7 +210,7 @@ func DowntimeCurves(list []Design, first *chart.Distribution) *chart.Curves {
 	}
 	g := &chart.Curves{X: first.X, XMarks: lists.Unique(marks)}
 	g.Head = first.Head
-	g.Below = downtimeSubtitle(periodsName(list[0].Results[0].Spread.Windows[0].Length))
+	g.Panel = downtimeLabel(periodsName(list[0].Results[0].Spread.Windows[0].Length))
 	g.Caption = g.WithNote(longRunNote(list...))
 	addSurvivals(g, list, spreads)
 	g.Finding = rangeFinding("The 90th percentile", downtimes)
@@ -232,7 +231,7 @@ func OutageCurves(list []Design, first *chart.Distribution) *chart.Curves {
 		median := percentile(d.Results[0].Spread.Outage, 0.5)
 		medians = append(medians, simulatedReading(d, median, quantileText(median)))
 	}
-	g := &chart.Curves{Caption: chart.Caption{Head: first.Head, Below: outageSubtitle}, X: first.X, XMarks: lists.Unique(marks)}
+	g := &chart.Curves{Caption: chart.Caption{Head: first.Head, Panel: outageLabel}, X: first.X, XMarks: lists.Unique(marks)}
 	addSurvivals(g, list, spreads)
 	g.Finding = rangeFinding("The median outage", medians)
 	rto := firstLimitOn(list[0].Story, list[0].Results[0].Target.Name, model.Recovered)

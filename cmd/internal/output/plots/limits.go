@@ -165,7 +165,7 @@ func recoveryVerdict(story summary.Story, service string) string {
 }
 
 // outageVerdict returns a sentence on the first limit on the outages of a service, with its value unless that is
-// drawn. It is "" if the service has an SLO or a miss, because the chart then leads with those.
+// drawn. It is "" if the service has an SLO or a miss, because the chart then names those.
 func outageVerdict(d Design, service string, drawn model.Measure) string {
 	story := d.Story.About(service)
 	if averageSLO(d.System, service).exists() || story.Status() == model.Fail {

@@ -15,6 +15,7 @@ import (
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -205,7 +206,7 @@ func JointStory(list []Design) summary.Story {
 	return joint
 }
 
-// Alert returns the first thing that any chart of the designs says: which requirements they miss. For one design,
+// Alert returns the first footnote of any chart of the designs: which requirements they miss. For one design,
 // it begins with a miss of a measure that the chart is about.
 func Alert(list []Design, topics ...model.Measure) string {
 	if len(list) == 1 {
@@ -215,9 +216,37 @@ func Alert(list []Design, topics ...model.Measure) string {
 		}
 		story.Verdicts = slices.Clone(story.Verdicts)
 		slices.SortStableFunc(story.Verdicts, func(v, w model.Verdict) int { return trueFirst(isTopic(v), isTopic(w)) })
-		return verdict.Misses(story, timeText)
+		missed := lists.Unique(textsOf(story, model.Fail))
+		if len(missed) == 0 {
+			return ""
+		}
+		story.Verdicts = story.Verdicts[:1]
+		return strings.TrimSpace(verdict.Misses(story, timeText) + " " + listing("Also missed: ", missed[1:]))
 	}
 	return verdict.Among(leadOptions(list), model.Fail, maxNames)
+}
+
+// listing returns a sentence in which some requirements follow lead, or "" if there are none.
+func listing(lead string, requirements []string) string {
+	const maxListed = 12 // More would leave no room for the chart.
+	var quoted []string
+	for _, text := range lists.Unique(requirements) {
+		quoted = append(quoted, inQuotes(safe.Text(text)))
+	}
+	if quoted == nil {
+		return ""
+	}
+	return lead + lists.And(lists.Few(quoted, maxListed)) + "."
+}
+
+// textsOf returns the requirements on which the story has the given verdict.
+func textsOf(story summary.Story, status model.Status) (texts []string) {
+	for _, v := range story.Verdicts {
+		if v.Status == status {
+			texts = append(texts, story.TextOf(v.Requirement))
+		}
+	}
+	return texts
 }
 
 // Doubt names the undecided requirements, which a reader of the Alert would take to be met.
@@ -233,26 +262,19 @@ func leadOptions(list []Design) (options []summary.Option) {
 // WithVerdicts adds all misses of the story to the caption of a blast radius. covering has the verdicts on the pictured
 // failure. Its misses come first, and the requirements that it meets are named.
 func WithVerdicts(k chart.Caption, story, covering summary.Story) chart.Caption {
-	k.Doubt = Doubt([]Design{{Story: story}})
-	if Doubt([]Design{{Story: covering}}) == "" {
-		k.Doubt = strings.Replace(k.Doubt, ":", " for the design as a whole:", 1) // not for the pictured failure
+	if textsOf(covering, model.Undecided) == nil {
+		k.Doubt = listing("Undecided for the design as a whole: ", textsOf(story, model.Undecided))
+	} else {
+		k.Doubt = Doubt([]Design{{Story: story}})
 	}
-	requirement := func(v model.Verdict) *model.Requirement { return v.Requirement }
-	story.Verdicts = lists.UniqueBy(slices.Concat(covering.Missed(), story.Missed()), requirement)
-	k.Alert = Alert([]Design{{Story: story}})
-	if misses, found := strings.CutPrefix(k.Alert, "Misses "); found && covering.Missed() == nil {
-		k.Alert = "As designed, the model misses " + misses // not as a result of the failure
+	if covering.Missed() == nil { // The misses are no result of the pictured failure.
+		k.Alert = listing("As designed, the model misses ", textsOf(story, model.Fail))
+	} else {
+		requirement := func(v model.Verdict) *model.Requirement { return v.Requirement }
+		story.Verdicts = lists.UniqueBy(slices.Concat(covering.Missed(), story.Missed()), requirement)
+		k.Alert = Alert([]Design{{Story: story}})
 	}
-	var met []string
-	for _, v := range covering.Verdicts {
-		if v.Status == model.Pass {
-			met = append(met, inQuotes(story.TextOf(v.Requirement)))
-		}
-	}
-	if met == nil {
-		return k
-	}
-	return k.WithNote("The model meets " + lists.And(lists.Few(lists.Unique(met), maxNames)) + ".")
+	return k.WithNote(listing("The model meets ", textsOf(covering, model.Pass)))
 }
 
 // dotOf converts a value to a dot of a chart, with its interval if that can be shown.
@@ -290,7 +312,7 @@ func keepBest(list []Design, draw func([]Design) *chart.Table) func(n int) *char
 	}
 }
 
-// withNote adds a sentence to the subtitle of g and of its shorter versions.
+// withNote adds a sentence to the notes of g and of its shorter versions.
 func withNote(g *chart.Table, sentence string) *chart.Table {
 	noted := *g
 	noted.Caption = g.WithNote(sentence)

@@ -83,9 +83,9 @@ func FocusRanges(d Design, r *model.Result, hasUncertainLimit bool) *chart.Table
 			g.Finding += ", which meets the requirement throughout"
 		}
 	}
-	g.Finding += "."
 	if len(r.Sensitivity) > 1 {
-		g.Finding += " The param " + r.Sensitivity[0].Param.Declared + " matters most."
+		g.Finding += ", and " + r.Sensitivity[0].Param.Declared + " matters most"
 	}
+	g.Finding += "."
 	return keepFirst(g, "param", 0)
 }

@@ -106,15 +106,12 @@ func (s *Sweep) Chart() *chart.Curves {
 	for _, l := range lists.UniqueBy(all, func(l series) string { return l.name }) {
 		marks = append(marks, s.requirementMarks(l)...)
 	}
-	g.Finding = s.finding(subject, names.Phrase(subject.name))
+	finding, remark := s.finding(subject, names.Phrase(subject.name))
+	g.Finding = finding
 	if !twoParams {
 		g.XMarks = s.verticalMarks(all, subject)
-		// The finding on the cheapest option is long enough by itself.
-		if _, sentence := s.turningPoint(subject); sentence != "" && subject.service.Cheapest < 0 {
-			g.Finding += " " + sentence
-		}
 	}
-	notes := slices.Concat([]string{s.subtitle(values[0])}, addNearMarks(g, marks), []string{gapNote(g, all), omitted, s.Note})
+	notes := slices.Concat([]string{s.subtitle(values[0]), remark}, addNearMarks(g, marks), []string{gapNote(g, all), omitted, s.Note})
 	g.Below = strings.Join(lists.Filter(notes, func(note string) bool { return note != "" }), " ")
 	drawn := lists.Filter(s.System.Targets, func(t model.Target) bool { return isDrawn[t.Name] })
 	g.Caption = g.WithNote(hoursNote(s.Design, drawn...))

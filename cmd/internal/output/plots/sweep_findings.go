@@ -15,17 +15,17 @@ import (
 // This file finds what a sweep shows: where the requirements are met, and where a further change stops helping.
 
 // finding says with which values the service of l meets its requirements. If no value is known to, it
-// gives the range of the measure.
-func (s *Sweep) finding(l series, label string) string {
+// gives the range of the measure. note is a further sentence, or "".
+func (s *Sweep) finding(l series, label string) (finding, note string) {
 	options := l.service.Options
 	first, last, isRange := l.passingRange()
 	switch {
 	case l.service.Cheapest >= 0:
-		return summary.CheapestFinding(options, l.service.Cheapest, label, s.Currency)
+		return cheapestFinding(options, l.service.Cheapest, label, s.Currency)
 	case len(s.Params) == 1 && isRange && first < last:
-		return label + " meets its " + options[0].Goal + " with " + l.steps[first].Name + " to " + l.steps[last].written + "."
+		return label + " meets its " + options[0].Goal + " with " + l.steps[first].Name + " to " + l.steps[last].written + ".", ""
 	case slices.ContainsFunc(options, func(o summary.Option) bool { return o.Status == model.Pass }):
-		return summary.OptionsFinding(options, label)
+		return summary.OptionsFinding(options, label), ""
 	}
 	var all []reading
 	for _, o := range options {
@@ -33,12 +33,11 @@ func (s *Sweep) finding(l series, label string) string {
 			all = append(all, readingOf(o.Name, v, valueText(v)))
 		}
 	}
-	text := rangeFinding(label, all)
 	allMiss := len(lists.Filter(options, summary.Option.Misses)) == len(options)
 	if missesDiffer := len(summary.VerdictNotes(options, model.Fail, len(options))) > 1; allMiss && missesDiffer {
-		text = "No option meets all requirements. " + text
+		note = "No option meets all requirements."
 	}
-	return text
+	return rangeFinding(label, all), note
 }
 
 // passingRange returns the first and the last step that meet the SLO. isRange is true if all steps between them meet
@@ -61,7 +60,7 @@ func (s *Sweep) verticalMarks(all []series, subject series) []chart.Mark {
 	turn, _ := s.turningPoint(subject)
 	for _, l := range all {
 		own := s.crossings(l)
-		if mark, sentence := s.turningPoint(l); sentence != "" && mark == turn {
+		if mark, found := s.turningPoint(l); found && mark == turn {
 			own = append(own, mark)
 		}
 		for _, m := range own {
@@ -146,9 +145,9 @@ func (step sweepStep) text() string {
 	return valueText(step.value)
 }
 
-// turningPoint returns a mark and a sentence for the value beyond which l hardly improves, or gets worse again. The
-// sentence is "" if there is no such value, or if the intervals are too wide to tell.
-func (s *Sweep) turningPoint(l series) (mark chart.Mark, sentence string) {
+// turningPoint returns a mark for the value beyond which l hardly improves, or gets worse again. found is
+// false if there is no such value, or if the intervals are too wide to tell.
+func (s *Sweep) turningPoint(l series) (mark chart.Mark, found bool) {
 	const (
 		little   = 0.05 // of the best result, and of the whole improvement
 		minShare = 0.2  // of the axis that a level stretch covers; the end of any line is near its best result
@@ -158,7 +157,7 @@ func (s *Sweep) turningPoint(l series) (mark chart.Mark, sentence string) {
 	best := bestStep.badness()
 	worst := slices.MaxFunc(l.steps, byBadness).badness()
 	if !quantity.Finite(worst.Value-best.Value) || overlap(best, worst) {
-		return chart.Mark{}, ""
+		return chart.Mark{}, false
 	}
 	tolerance := little * min(math.Abs(best.Value), worst.Value-best.Value)
 	isNearBest := func(i int) bool {
@@ -168,7 +167,7 @@ func (s *Sweep) turningPoint(l series) (mark chart.Mark, sentence string) {
 	}
 	near := lists.Filter(lists.Indexes(len(l.steps)), isNearBest)
 	if len(near) == 0 {
-		return chart.Mark{}, ""
+		return chart.Mark{}, false
 	}
 	first, last, end := near[0], near[len(near)-1], len(l.steps)-1
 	length := func(from, to int) float64 {
@@ -182,14 +181,13 @@ func (s *Sweep) turningPoint(l series) (mark chart.Mark, sentence string) {
 		d := l.steps[i].badness()
 		return d.Value-best.Value > tolerance && !overlap(d, best)
 	}
-	result := func(step sweepStep) string { return step.text() + " with " + step.Name }
 	switch {
 	case isLevel && last == end && isWorse(0):
-		return l.steps[first].mark("little gain above"), "It reaches " + result(l.steps[first]) + ", and more hardly helps."
+		return l.steps[first].mark("little gain above"), true
 	case isLevel && first == 0 && isWorse(end):
-		return l.steps[last].mark("little gain below"), "It reaches " + result(l.steps[last]) + ", and less hardly helps."
+		return l.steps[last].mark("little gain below"), true
 	case isWorse(0) && isWorse(end):
-		return bestStep.mark("best near"), "Its best result is " + result(bestStep) + "."
+		return bestStep.mark("best near"), true
 	}
-	return chart.Mark{}, ""
+	return chart.Mark{}, false
 }

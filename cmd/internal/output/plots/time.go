@@ -26,8 +26,8 @@ func (c Course) End() float64 { return c.Values[len(c.Values)-1].At }
 // outcome returns the value that sums up c: its long-run average, or else its last value.
 func (c Course) outcome() model.Value { return *cmp.Or(c.LongRun, &c.Values[len(c.Values)-1]) }
 
-// survivalSubtitle explains a curve of reliability.
-const survivalSubtitle = "Probability of no outage from the start until each point in time."
+// survivalLabel explains a curve of reliability.
+const survivalLabel = "Probability of no outage from the start until each point in time"
 
 // OverTime returns a chart of reliability over time if m is Reliability, and otherwise of availability over time.
 // It has a line for each course, and there must be at least one course. With one design, each line is named after its
@@ -75,13 +75,13 @@ func OverTime(list []Design, m model.Measure, courses []Course, fixedEnd bool) *
 	g.Finding = courseFinding(m, quoted, slos, len(list) > 1)
 	if m == model.Reliability {
 		g.Head = chartTitle(service, "reliability over time")
-		g.Below = survivalSubtitle
+		g.Panel = survivalLabel
 		if len(list) > 1 && service != "" {
 			g.Finding = cmp.Or(requiredFinding(list, courses[0].Target.Name), g.Finding)
 		}
 		g.Finding = notCountingUntimed(g.Finding, list, courses)
 		if len(courses) == 1 {
-			g.Finding = strings.TrimSpace(g.Finding + " " + outageVerdict(list[0], courses[0].Target.Name, m))
+			g.Caption = g.WithNote(outageVerdict(list[0], courses[0].Target.Name, m))
 		}
 		for _, c := range courses {
 			addReliabilityLimits(g, list[c.Design].System, c)
@@ -93,9 +93,9 @@ func OverTime(list []Design, m model.Measure, courses []Course, fixedEnd bool) *
 		g.Head = chartTitle(service, "availability over time")
 		g.Direct = true
 		g.Marks = sloMarks(slos)
-		g.Below = "Share of requests that succeed at each point in time, starting with everything up."
+		g.Panel = "Share of requests that succeed at each point in time, starting with everything up"
 		if slices.ContainsFunc(values, func(v model.Value) bool { return v.Method == model.Simulated }) {
-			g.Below = "Share of requests that succeed, averaged around each point in time, starting with everything up."
+			g.Panel = "Share of requests that succeed, averaged around each point in time, starting with everything up"
 		}
 		if slices.ContainsFunc(courses, func(c Course) bool { return c.endsBeforeMaintenance(list[c.Design].System) }) {
 			g.Caption = g.WithNote("Later scheduled maintenance is not shown.")
@@ -155,7 +155,7 @@ func newLifetimeChart(name string) *chart.Distribution {
 	return &chart.Distribution{
 		Caption: chart.Caption{
 			Head:  name + ": time to failure",
-			Below: survivalSubtitle,
+			Panel: survivalLabel,
 		},
 		X:       chart.Axis{Label: "time since start", Of: chart.Time},
 		BinNote: "Probability that the first outage begins in each period",

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
 
@@ -12,7 +13,7 @@ import (
 type Names struct {
 	titles       map[string]string // by the name without indexes
 	isService    map[string]bool   // by the same name
-	isSystem     map[string]bool   // by the same name
+	isGroup      map[string]bool   // by the same name: it is a redundant group, such as a standby or a quorum
 	mayNotSwitch map[string]bool   // by the same name: it is a standby whose failovers can fail
 	groupOf      map[string]string // by the same name: the group or service that has created a replica
 	partnerOf    map[string]string // by the name of a component: the one on the other side of its `else`
@@ -34,13 +35,16 @@ func (t titleOwners) add(name, title string) {
 	t[title][model.Unindexed(model.ParseName(name).Declared)] = true
 }
 
+// groupKinds are the kinds of node whose members stand in for each other.
+var groupKinds = []model.NodeKind{model.Pool, model.Quorum, model.Vote, model.BFT, model.Standby}
+
 // NamesIn returns the Names of some designs, which may be nil. If they give a name different titles, the last counts.
 // It takes time in proportion to their size.
 func NamesIn(systems ...*model.System) *Names {
 	n := &Names{
 		titles:       map[string]string{},
 		isService:    map[string]bool{},
-		isSystem:     map[string]bool{},
+		isGroup:      map[string]bool{},
 		groupOf:      map[string]string{},
 		mayNotSwitch: map[string]bool{},
 		partnerOf:    map[string]string{},
@@ -49,10 +53,9 @@ func NamesIn(systems ...*model.System) *Names {
 		services:     titleOwners{},
 		top:          titleOwners{},
 	}
+	systems = lists.Filter(systems, func(sys *model.System) bool { return sys != nil })
+	n.AddSoleReplicas(SoleReplicas(systems...))
 	for _, sys := range systems {
-		if sys == nil {
-			continue
-		}
 		for i := range sys.Parts {
 			if p := &sys.Parts[i]; p.Kind == model.Component || p.Kind == model.Domain {
 				n.add(p.Name, p.Title)
@@ -64,6 +67,9 @@ func NamesIn(systems ...*model.System) *Names {
 		}
 		for i := range sys.Nodes {
 			n.add(sys.Nodes[i].Name, sys.Nodes[i].Title)
+			if node := &sys.Nodes[i]; node.Name != "" && slices.Contains(groupKinds, node.Kind) {
+				n.isGroup[model.Unindexed(node.Name)] = true
+			}
 			if MayNotSwitch(sys.Nodes[i]) {
 				n.mayNotSwitch[model.Unindexed(sys.Nodes[i].Name)] = true
 			}
@@ -71,7 +77,6 @@ func NamesIn(systems ...*model.System) *Names {
 		n.addPartners(sys)
 		for _, t := range sys.Targets {
 			n.AddResult(t.Name, t.Title, nil)
-			n.isSystem[model.Unindexed(t.Name)] = isSystem(t)
 		}
 		for _, d := range sys.Deploys {
 			if d.Title != "" {
@@ -112,17 +117,18 @@ func (n *Names) addPartners(sys *model.System) {
 	}
 }
 
-// SoleReplicas returns the replicas that need no number, because their group has no other of their kind.
-func SoleReplicas(sys *model.System) (names []string) {
+// SoleReplicas returns the replicas that need no number, because their group has no other of their kind in any design.
+func SoleReplicas(systems ...*model.System) (names []string) {
 	isNumbered := map[string]bool{}
-	for i := range sys.Parts {
-		p := &sys.Parts[i]
-		switch stem, isFirst := strings.CutSuffix(p.Name, "[1]"); {
-		case !oneReplica.MatchString(p.Name):
-		case isFirst && p.Kind == model.Component && p.Group != "":
-			names = append(names, stem)
-		default:
-			isNumbered[model.Unindexed(p.Name)] = true
+	for _, sys := range systems {
+		for i := range sys.Parts {
+			p := &sys.Parts[i]
+			stem, isFirst := strings.CutSuffix(p.Name, "[1]")
+			if isFirst && p.Kind == model.Component && p.Group != "" && oneReplica.MatchString(p.Name) {
+				names = append(names, stem)
+			} else if array := model.Array(p.Name); array != p.Name {
+				isNumbered[array] = true
+			}
 		}
 	}
 	return slices.DeleteFunc(names, func(stem string) bool { return isNumbered[stem] })
