@@ -18,6 +18,8 @@ type Graph struct {
 	Height float64 `json:"height"`
 	Nodes  []Node  `json:"nodes"`
 	Edges  []Edge  `json:"edges"`
+
+	Narrow *Graph `json:"narrow,omitempty"` // the same boxes in one column, if the diagram is too wide for a phone
 }
 
 // A Node is a box with its texts.
@@ -94,7 +96,30 @@ func (e *evaluation) layOut(ctx context.Context) *Graph {
 	if err != nil {
 		return nil
 	}
-	return newGraph(summary.NamesIn(e.sys).Label(e.shown.Target.Name), g, layout)
+	service := summary.NamesIn(e.sys).Label(e.shown.Target.Name)
+	out := newGraph(service, g, layout)
+	if layout.Width*minPhoneScale > phoneWidth {
+		column, columnLayout := g.Column(layout, textWidth, wrapDetails, phoneWidth)
+		out.Narrow = newGraph(service, column, columnLayout)
+	}
+	return out
+}
+
+const (
+	phoneWidth    = 354 // the room for a diagram on a screen of 390 pixels
+	minPhoneScale = 0.8 // Smaller text is hard to read.
+)
+
+// wrapDetails breaks the details of a box into lines of at most the given width.
+func wrapDetails(text string, width float64) (lines []string) {
+	for word := range strings.FieldsSeq(text) {
+		if last := len(lines) - 1; last >= 0 && textWidth(lines[last]+" "+word, graph.LineSize, false /* bold */) <= width {
+			lines[last] += " " + word
+		} else {
+			lines = append(lines, word)
+		}
+	}
+	return lines
 }
 
 // newGraph converts a graph and its layout for the page. Its colors show the causes of the given service.
