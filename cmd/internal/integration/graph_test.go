@@ -1,6 +1,7 @@
 package integration_test
 
 import (
+	"cmp"
 	"context"
 	"regexp"
 	"slices"
@@ -137,6 +138,8 @@ func TestBoxesOfEveryCause(t *testing.T) {
 				if err != nil {
 					t.Fatalf("%v in\n%s", err, text)
 				}
+				checkBoxes(t, g, text)
+				g = cmp.Or(g.AsText, g) // The picture of the failure domains shows no causes.
 				checkBoxes(t, g, text)
 				isNoted := g.Nested && strings.Contains(g.Note, "100 % of downtime") // It has no place in a failure domain.
 				if !g.HasMarks() && !g.Sideways && !isNoted {

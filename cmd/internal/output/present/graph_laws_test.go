@@ -2,6 +2,7 @@ package present
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -84,7 +85,7 @@ func TestDiagramLaws(t *testing.T) {
 					d.checkCopies(t, g)
 				}
 				if down == nil {
-					checkShares(t, g, 0.01) // a smaller rest is not mentioned
+					checkShares(t, cmp.Or(g.AsText, g), 0.01) // a smaller rest is not mentioned
 				}
 				checkLayouts(t, g)
 				checkTexts(t, g, caption)
@@ -195,7 +196,7 @@ func checkFewerEdges(t *testing.T, g *graph.Graph) {
 
 // checkAvailabilities checks that a box shows the result of every copy that it represents, to its last digit.
 func checkAvailabilities(t *testing.T, a *analyze.Analyzer, g *graph.Graph) {
-	want := map[string][]float64{"Global desk × 2": {99.9}, "Global vendor": {99.999}}
+	want := map[string][]float64{"Global desk × 2": {99.9}, "Global vendor": {99.999}, "Cell database": {99}}
 	var names []string
 	for _, target := range a.System.Targets {
 		names = append(names, target.Name)
@@ -208,7 +209,6 @@ func checkAvailabilities(t *testing.T, a *analyze.Analyzer, g *graph.Graph) {
 		v, _ := r.Find(model.Availability)
 		want[r.Target.Title] = append(want[r.Target.Title], 100*v.Value)
 	}
-	want["Cell database"] = want["Cell shard"] // which needs nothing else, and is in the same failure domains
 	for _, n := range g.Nodes {
 		if n.Kind != graph.Domain && want[n.Name] == nil {
 			t.Errorf("%s is not in the model", n.Name)

@@ -39,7 +39,7 @@ func TestReplicasOutliveDomainOfService(t *testing.T) {
 	for view, states := range map[string]map[string]graph.State{
 		DependsView: {"Balancer | in Main": graph.Up, "Main": graph.Down},
 		BlocksView:  {"Balancer | in Main": graph.Up},
-		DomainsView: {"Balancer | in Main": graph.Up, "Main": graph.Down, "Pod × 2 | in Main": graph.Up},
+		DomainsView: {"Balancer | in Main": graph.Up, "east": graph.Down, "Pod × 2 | in Main": graph.Up},
 	} {
 		boxes := p.boxesWith(view, "east")
 		for text, want := range states {
@@ -51,9 +51,12 @@ func TestReplicasOutliveDomainOfService(t *testing.T) {
 }
 
 func TestUnplacedReplicasKeepTheirID(t *testing.T) {
-	boxes := newPlotted(t, twoStacks, "s").boxesWith(DomainsView, "east")
-	if id := boxes["Balancer | in Main"].ID; id != "a.lb in east" {
-		t.Errorf("the ID is %q", id)
+	p := newPlotted(t, twoStacks, "s")
+	g, _ := p.diagram(t.Context(), DomainsView, "east")
+	for want, g := range map[string]*graph.Graph{"east": g, "in no domain": g.AsText} {
+		if frame := g.Nodes[p.box(g, "a.lb in east").Parent].ID; frame != want {
+			t.Errorf("the replica is in %q, want %q", frame, want)
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package present
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"math"
@@ -36,7 +37,7 @@ func TestGraphShares(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			t.Run(name+" "+view, func(t *testing.T) { checkShares(t, g, 2e-3) })
+			t.Run(name+" "+view, func(t *testing.T) { checkShares(t, cmp.Or(g.AsText, g), 2e-3) })
 		}
 	}
 }

@@ -35,3 +35,24 @@ func TestFixWithTitles(t *testing.T) {
 		}
 	}
 }
+
+// A replica has a number exactly if some design has more than one.
+func TestOnlyReplicaHasNoNumber(t *testing.T) {
+	first := model.Part{Kind: model.Component, Name: "pay.app[1]", Group: "pay"}
+	second := model.Part{Kind: model.Component, Name: "pay.app[2]", Group: "pay"}
+	one := &model.System{Parts: []model.Part{first}}
+	two := &model.System{Parts: []model.Part{first, second}}
+	for i, c := range []struct {
+		names *Names
+		want  string
+	}{
+		{NamesIn(one), "pay.app"},
+		{NamesIn(one, nil, one), "pay.app"},
+		{NamesIn(two), "pay.app[1]"},
+		{NamesIn(two, one), "pay.app[1]"},
+	} {
+		if got := c.names.Label(first.Name); got != c.want {
+			t.Errorf("case %d: got %q, want %q", i, got, c.want)
+		}
+	}
+}
