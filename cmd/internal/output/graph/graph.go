@@ -116,9 +116,6 @@ func (n *Node) UncaptionedLines() []string {
 // Fails reports whether some or all requests to the node fail.
 func (n *Node) Fails() bool { return n.State == Down || n.Partial }
 
-// staysDown reports whether all requests to the node fail, even after all failovers.
-func (n *Node) staysDown() bool { return n.State == Down && !n.Partial }
-
 // addFinding adds a line that the box keeps when its details are left out.
 func (n *Node) addFinding(line string) {
 	n.Lines = append(slices.Clip(n.Lines), line)
