@@ -77,7 +77,7 @@ func newPlan(file string, names *summary.Names, p *model.Plan) Plan {
 	for _, s := range p.Steps {
 		step := Step{
 			Fix:      newFix(file, names.Fix(s.Improvement), p.Before).about(focus, s.Improvement),
-			Required: s.Needed,
+			Required: s.Needed && len(p.Steps) > 1,
 			Leaves:   s.Unavailability / p.Before.Value,
 		}
 		if p.Goal != nil {

@@ -76,7 +76,10 @@ func TestBlastRadiusListsAllMisses(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.contains(k.Alert, "survives a within 10m", "of drills recover in time; it needs 95 %.", "g.rpo <= 1m")
+		p.contains(k.Alert, "survives a within 10m", "g.rpo <= 1m")
+		if down == "a" { // The miss is about the pictured failure.
+			p.contains(k.Alert, "of drills recover in time; it needs 95 %.")
+		}
 		p.contains(k.Head, "if the failover works")
 	}
 }

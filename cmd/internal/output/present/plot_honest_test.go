@@ -69,8 +69,8 @@ func TestPicturesOfMissedMission(t *testing.T) {
 	}
 }
 
-// A component has the value of a system that consists of it alone, which is 0.9³.
-func TestBoxesHaveOneBasis(t *testing.T) {
+// The value of a component leaves out its failure domains.
+func TestOwnValueOfBox(t *testing.T) {
 	p := newPlotted(t, `domain region { availability 90% repair 1h  domain zone { availability 90% repair 1h } }
 		component a in region.zone { availability 90% repair 1h }
 		component b { availability 90% repair 1h }
@@ -78,7 +78,7 @@ func TestBoxesHaveOneBasis(t *testing.T) {
 	for _, view := range []string{DependsView, BlocksView, DomainsView} {
 		g, _ := p.diagram(t.Context(), view)
 		i := slices.IndexFunc(g.Nodes, func(n graph.Node) bool { return n.Name == "a" })
-		if i < 0 || numberIn(strings.Fields(g.Nodes[i].Lines[0])[0]) != 72.9 {
+		if i < 0 || numberIn(strings.Fields(g.Nodes[i].Lines[0])[0]) != 90 {
 			t.Errorf("%s: %+v", view, g.Nodes)
 		}
 		if view == BlocksView {
@@ -123,6 +123,6 @@ func TestBoxesOfFailover(t *testing.T) {
 		p.contains(fmt.Sprint(p.box(g, id).Lines), "standby, pg × 2")
 	}
 	g, _ = p.diagram(t.Context(), DomainsView)
-	p.contains(fmt.Sprint(p.box(g, "cause site").Lines), "across failure domains", "top trigger: ")
+	p.contains(fmt.Sprint(p.box(g.AsText, "cause site").Lines), "across failure domains", "top trigger: ")
 	p.contains(fmt.Sprint(p.draw(budgetKind).(*chart.Table).Rows), "Region failover (top trigger: ")
 }

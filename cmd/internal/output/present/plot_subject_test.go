@@ -41,7 +41,8 @@ func TestSubjectOfPictures(t *testing.T) {
 		for _, view := range []string{DependsView, BlocksView, DomainsView} {
 			a := &analyze.Analyzer{Model: p.model, Options: p.opts.Options}
 			_, k, err := Graph(t.Context(), a, GraphOptions{View: view, NamesMisses: true})
-			if err != nil || !strings.Contains(k.Below, "downtime of "+want) || !strings.Contains(k.Alert, requirement) {
+			hasColors := view != DomainsView
+			if err != nil || strings.Contains(k.Finding, "downtime of "+want) != hasColors || !strings.Contains(k.Alert, requirement) {
 				t.Errorf("%s, %s: %+v, %v", requirement, view, k, err)
 			}
 		}

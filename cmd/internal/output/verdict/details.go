@@ -43,7 +43,7 @@ func (w *Writer) Details() []string {
 		lines = append(lines, w.shortfall())
 	}
 	lines = append(lines, w.Remarks...)
-	if w.Status == model.Fail && w.Remedy == nil && w.NoRemedy != "" && !slices.ContainsFunc(w.Remarks, summary.IsSpareRemark) {
+	if w.Status == model.Fail && w.Remedy == nil && w.NoRemedy != "" && !summary.SuggestsSpare(w.System, w.Verdict) {
 		lines = append(lines, "no single fix, because "+w.NoRemedy)
 	}
 	return lines

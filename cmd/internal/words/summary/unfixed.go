@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/model"
 )
@@ -251,9 +250,6 @@ func HasSpareHint(sys *model.System) bool {
 	return false
 }
 
-// spareRemarkStart begins the remark of SuggestSpare.
-const spareRemarkStart = "largest cause: "
-
 // SuggestSpare adds the SpareHint for the largest cause behind a missed requirement to the remarks of its verdict, and
 // the spare to its fixes of unknown effect. It does nothing if the cause has no such hint.
 func SuggestSpare(sys *model.System, v *model.Verdict, largest model.Cost) {
@@ -261,7 +257,7 @@ func SuggestSpare(sys *model.System, v *model.Verdict, largest model.Cost) {
 	if hint == "" {
 		return
 	}
-	v.Remarks = append(v.Remarks, spareRemarkStart+hint)
+	v.Remarks = append(v.Remarks, "largest cause: "+hint)
 	v.OpenFixes = append(slices.Clip(v.OpenFixes), model.Improvement{
 		Subject:        model.Event{Name: largest.Subject(), Title: largest.Title, Cause: largest.Cause, Pos: largest.Pos},
 		Parts:          countInSeries(sys, partOf(sys, largest)),
@@ -277,9 +273,6 @@ func SuggestsSpare(sys *model.System, v *model.Verdict) bool {
 		return fix.AddsSpare && SpareHint(sys, model.Cost{Name: fix.Subject.Name, Cause: fix.Subject.Cause}) != ""
 	})
 }
-
-// IsSpareRemark reports whether a remark on a verdict comes from SuggestSpare.
-func IsSpareRemark(remark string) bool { return strings.HasPrefix(remark, spareRemarkStart) }
 
 // countInSeries returns the number of the replicas of part, if each of them is needed, and otherwise 0. part may be nil.
 func countInSeries(sys *model.System, part *model.Part) (count int) {

@@ -8,6 +8,7 @@ package diffs
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/report"
@@ -204,7 +205,7 @@ func New(before, after *checks.Check, changes []Change, judged *judge.Changes) *
 		d.HeadlineMeasure = string(summary.Measure(after.HeadlineServices()...))
 	}
 	d.addResults(before, after, judged)
-	d.addCuts(judged)
+	d.addCuts(before, after, judged)
 	for _, r := range judged.Requirements {
 		d.addRequirement(before, after, r, judged.WithRemoved)
 	}
@@ -256,9 +257,13 @@ func (d *Diff) addResults(before, after *checks.Check, judged *judge.Changes) {
 }
 
 // addCuts records the cut sets that appear, vanish or change.
-func (d *Diff) addCuts(judged *judge.Changes) {
+func (d *Diff) addCuts(before, after *checks.Check, judged *judge.Changes) {
 	for _, c := range judged.Cuts {
-		d.Cuts = append(d.Cuts, newCutChange(c))
+		sole := after.SoleReplicas
+		if c.How == howVanishes {
+			sole = before.SoleReplicas
+		}
+		d.Cuts = append(d.Cuts, newCutChange(c, sole))
 		if _, known := d.shifts[c.Target]; !known {
 			d.shifts[c.Target] = singlePointShifts(judged.Before.Explanation(c.Target), judged.After.Explanation(c.Target))
 		}
@@ -351,8 +356,8 @@ func mayHaveMoved(was, is report.Measures, m model.Measure, edited bool) bool {
 	return knownBefore && knownAfter && judge.Compare(a, b, nil).MayHide(m, edited)
 }
 
-// newCutChange converts a changed cut set to its JSON form.
-func newCutChange(c judge.CutChange) cutChange {
+// newCutChange converts a changed cut set to its JSON form. The replicas in sole get no number in their labels.
+func newCutChange(c judge.CutChange, sole []string) cutChange {
 	change := cutChange{
 		Name:        c.Target,
 		How:         c.How,
@@ -369,6 +374,9 @@ func newCutChange(c judge.CutChange) cutChange {
 	}
 	var labels []string
 	for _, e := range c.Events {
+		if stem := strings.TrimSuffix(e.Name, "[1]"); slices.Contains(sole, stem) {
+			e.Name = stem
+		}
 		labels = append(labels, e.Label())
 	}
 	if !slices.Equal(labels, change.Events) {

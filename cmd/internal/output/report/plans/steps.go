@@ -80,6 +80,18 @@ func (r *Improved) stepFootnotes(p *model.Plan, anyBreakEven bool) []string {
 	return slices.Concat(lines, explained.Risks(&r.Report, changes), r.assumptions(changes))
 }
 
+// Warnings returns the warnings that the changes of all plans bring.
+func (r *Improved) Warnings() []string {
+	var changes []model.Improvement
+	if r.Whole != nil {
+		changes = r.wholeFixes()
+	}
+	for i := range r.Plans {
+		changes = append(changes, changesOf(&r.Plans[i])...)
+	}
+	return explained.WarningsOf(changes)
+}
+
 func changesOf(p *model.Plan) (changes []model.Improvement) {
 	for _, s := range p.Steps {
 		changes = append(changes, s.Improvement)

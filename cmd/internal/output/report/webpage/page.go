@@ -190,6 +190,7 @@ type pageNote struct {
 // layOut builds the title, the summary and all sections of the page.
 func (v *pageData) layOut() {
 	v.explained = v.Explained.WithCopiesMerged()
+	v.warnOnce()
 	v.setTitle()
 	v.Summary = v.firstScreen()
 	v.addSection("requirements", "Requirements", v.requirements())

@@ -204,6 +204,21 @@ func (v *pageData) planOf(name string) *model.Plan {
 	return nil
 }
 
+// warnOnce keeps the plans and the tables of fixes from repeating a warning about a fix that is given above them.
+func (v *pageData) warnOnce() {
+	var warned []string
+	for _, q := range v.Required.Reports[0].Requirements {
+		if q.Fix != nil {
+			warned = append(warned, q.Fix.Warnings...)
+		}
+	}
+	if v.Improved != nil {
+		v.Improved.Warned = warned
+		warned = slices.Concat(warned, v.Improved.Warnings())
+	}
+	v.explained.Warned = warned
+}
+
 func (v *pageData) hasWholePlan() bool { return v.Improved != nil && v.Improved.Whole != nil }
 
 // wholePlan shows the plan that meets all requirements, if the page has one.
