@@ -49,7 +49,7 @@ type Verdict struct {
 
 	// For a requirement that is missed.
 	Remedy    *Improvement  // the first change that helps; nil if none is known
-	OpenFixes []Improvement // changes whose effect is unknown, because the solver has only wide bounds for it
+	OpenFixes []Improvement // changes whose effect is unknown, for example because the solver has only wide bounds
 	Enough    bool          // the requirement would be met with the Remedy
 	Together  *Plan         // a few changes that would meet it, if the Remedy is not enough; nil if none are known
 	Breaks    []string      // the requirements that are met now, but would be missed with Together, or else with the Remedy

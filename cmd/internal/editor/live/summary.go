@@ -78,7 +78,7 @@ func (e *evaluation) summarize(ctx context.Context, pending bool) *Summary {
 	}
 	isShown := loss != nil || text.Measure == model.Availability // the measure in the headline
 	loss = cmp.Or(loss, summary.OnDowntime(*e.shown))
-	s.Loss = loss.Focus.Noun()
+	s.Loss = loss.Focus.Noun() + loss.Qualifier()
 	s.Columns = "share"
 	if isShown {
 		s.Causes, amounts = e.causeRows(summary.NamesIn(e.sys), loss)

@@ -178,7 +178,7 @@ func GraphCaption(d Design, list []model.Explanation, mission float64, hasMarks 
 	switch {
 	case d.Focused != nil:
 		if d.Focused.Budget != nil {
-			k.Finding = lead + "the " + d.Focused.Focus.Divided() + " of " + service + "."
+			k.Finding = lead + "the " + d.Focused.Focus.Divided() + " of " + service + d.Focused.Qualifier() + "."
 		}
 		k.Source = sourceNote(accuracyOf(d.Focused.Shown()), d)
 		k = k.WithNote(d.Focused.Remark())

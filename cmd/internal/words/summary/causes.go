@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sort"
 	"strings"
 
 	"nines/cmd/internal/words/lists"
@@ -161,6 +162,7 @@ func deploysLabel(c model.Cost) string {
 type grouping struct {
 	causes    []model.Cost
 	replicas  map[rowKey][]model.Cost // by nameKey
+	lowest    map[rowKey][]float64    // like replicas: the least doubled lower bound up to each replica; see firstAlike
 	standsOut map[rowKey]bool         // by nameKey: the cause is too large to share a row with others of its kind
 	perKind   map[rowKey]int          // the number of the other causes, by kindKey
 }
@@ -173,13 +175,20 @@ func newGrouping(causes []model.Cost) *grouping {
 	g := &grouping{
 		causes:    causes,
 		replicas:  map[rowKey][]model.Cost{},
+		lowest:    map[rowKey][]float64{},
 		standsOut: map[rowKey]bool{},
 		perKind:   map[rowKey]int{},
 	}
 	for _, ofKind := range lists.Group(causes, kindKey) {
 		var declared []Cause
 		for _, replicas := range lists.Group(ofKind, nameKey) {
-			g.replicas[nameKey(replicas[0])] = replicas
+			key := nameKey(replicas[0])
+			g.replicas[key] = replicas
+			least := math.Inf(1)
+			for _, c := range replicas {
+				least = min(least, 2*c.Low-c.Down)
+				g.lowest[key] = append(g.lowest[key], least)
+			}
 			declared = append(declared, causeOf(replicas))
 		}
 		slices.SortFunc(declared, func(a, b Cause) int { return cmp.Compare(a.Share, b.Share) })
@@ -204,7 +213,7 @@ func (g *grouping) replicaRow(c model.Cost) rowKey {
 	}
 	if c.Simulated() {
 		// Simulated shares are never equal, so the first replica with a similar share identifies the row.
-		key.share = firstAlike(c, g.replicas[key]).Name
+		key.share = g.firstAlike(c, key).Name
 	} else {
 		key.share = quantity.Number(c.Share) // shares count as equal if they print the same
 	}
@@ -251,16 +260,15 @@ func markSubsets(rows []Cause) {
 
 // firstAlike returns the first of the replicas whose simulated downtime cannot be distinguished from the downtime of c.
 // That may be c itself. The replicas must be sorted by their downtime, the largest first.
-func firstAlike(c model.Cost, replicas []model.Cost) model.Cost {
+func (g *grouping) firstAlike(c model.Cost, key rowKey) model.Cost {
 	// Two downtimes count as alike if their confidence intervals overlap. But even equal replicas have disjoint 95 %
 	// intervals now and then. So first double the distance of each bound from the estimate, which is Down.
 	//
 	// The replicas before c have more downtime than c, so only their lower bounds need to be compared.
 	doubledHigh := 2*c.High - c.Down
-	for _, other := range replicas {
-		if doubledLow := 2*other.Low - other.Down; doubledLow <= doubledHigh {
-			return other
-		}
+	lowest := g.lowest[key]
+	if i := sort.Search(len(lowest), func(i int) bool { return lowest[i] <= doubledHigh }); i < len(lowest) {
+		return g.replicas[key][i]
 	}
 	return c
 }

@@ -64,7 +64,7 @@ func (v *pageData) causesTitle() string {
 	if t.InProbabilities() {
 		return "Causes of failure"
 	}
-	return "Causes of " + t.Loss().Focus.Noun()
+	return t.Loss().Heading("")
 }
 
 // causes returns the blocks that explain why a service goes down: its causes of downtime, its single points of failure,

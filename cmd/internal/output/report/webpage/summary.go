@@ -145,7 +145,7 @@ func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, op
 
 // focusPanel is causesPanel for another loss than the downtime. It shows shares.
 func (v *pageData) focusPanel(s *firstScreen, x *summary.Focused) *htmlTable {
-	heading := "Causes of " + x.Focus.Noun()
+	heading := x.Heading("")
 	if x.Budget == nil {
 		return &htmlTable{Head: []cell{{Text: heading}}, Rows: [][]cell{{{Text: cmp.Or(x.Remark(), "There are none.")}}}}
 	}
