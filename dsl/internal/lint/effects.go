@@ -10,6 +10,7 @@ import (
 	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/lower"
 	"nines/dsl/internal/nodes"
+	"nines/dsl/internal/parts"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -136,12 +137,14 @@ func (ck *Checker) checkDataLossEffects() {
 func (ck *Checker) storeExamples(sym *symbols.Symbol) string {
 	name := sym.Name.Text
 	members := name + " x 3"
+	size := 3
 	if sym.Kind == symbols.DomainKind {
 		members = "disk x 3 in " + name
 	} else if sym.IsArray {
 		members = name
+		size = sym.Parts.Count
 	}
-	copies := fmt.Sprintf("`store data { %s read 1 write 1 }`", members)
+	copies := fmt.Sprintf("`store data { %s read %d write %[2]d }`", members, parts.Majority(size))
 	for _, r := range ck.Replications {
 		if m := r.Members; m.K != nil && syntax.Written(m.K) != "1" && inspect.LastName(m.Part) == name {
 			return fmt.Sprintf("`store data { fragments %s }` for erasure coding, or %s for full copies", syntax.Written(m), copies)
