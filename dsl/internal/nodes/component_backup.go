@@ -16,7 +16,7 @@ import (
 // holder of its data. All nodes must be built.
 func (b *Builder) addBackupTargets() {
 	for sym := range b.AllSymbols() {
-		c, isComponent := sym.Decl.(*syntax.Component)
+		_, isComponent := sym.Decl.(*syntax.Component)
 		if !isComponent || !sym.Valid {
 			continue
 		}
@@ -38,15 +38,7 @@ func (b *Builder) addBackupTargets() {
 		if pools != nil { // as in `runs db`
 			holder = pools[0]
 		}
-		// The series lets later passes add the errors and the capacity of the component.
-		b.Sys.Targets = append(b.Sys.Targets, model.Target{
-			Name:  sym.FullName,
-			Title: c.Title.Value(),
-			Kind:  string(symbols.StandbyKind),
-			Node:  b.AddNode(model.NewNode(model.Series, holder), sym.Name),
-			Pos:   b.Pos(sym.Name.Span),
-		})
-		sym.Referenced = sym.Referenced || !sym.Replicated
+		b.addComponentTarget(sym, sym.FullName, holder)
 	}
 }
 

@@ -27,8 +27,10 @@ func (b *Builder) BuildNodes() {
 		b.applyStartFailures()
 		b.checkStandbys()
 	}
-	b.addGroupTargets()
+	required := b.requiredNames()
+	b.addGroupTargets(required)
 	b.addBackupTargets()
+	b.addComponentTargets(required)
 	for i := range b.Sys.Targets {
 		t := &b.Sys.Targets[i]
 		b.setTargetHours(t)

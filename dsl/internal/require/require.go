@@ -80,13 +80,14 @@ var (
 )
 
 // defaultMeasure expands `shop >= 99.9%` to `shop.availability >= 99.9%`. It returns any other requirement unchanged.
-// The name must be a declared group, service or system, and the limit must be a literal percentage or number of nines.
+// The name must be a declared component, group, service or system, and the limit must be a literal percentage or number
+// of nines.
 func defaultMeasure(b *nodes.Builder, r *syntax.Require) *syntax.Require {
 	if !inspect.OmitsMeasure(r) {
 		return r
 	}
 	// Only groups, services and systems have a node.
-	if sym := b.Here.Lookup(r.Measure.Name.Text); sym == nil || sym.Node == model.None {
+	if sym := b.Here.Lookup(r.Measure.Name.Text); sym == nil || sym.Node == model.None && sym.Kind != symbols.ComponentKind {
 		return r
 	}
 	return rewrite.WithAvailability(r)

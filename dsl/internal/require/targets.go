@@ -52,10 +52,16 @@ func targetsOf(b *nodes.Builder, r *syntax.Require) []int {
 			Related(b.DeclaredAt(subject.Symbol)).
 			Help("Add one to the component, such as `backup every 1d restore 4h`. " +
 				"If it has replicas, put the `backup` and the requirement on their standby or store.")
+	case isComponent && subject.Symbol.Replicated:
+		b.Report("E060", r.Subject.Span, "`%s` has replicas, so it has no results of its own.", name).
+			Related(b.DeclaredAt(subject.Symbol)).
+			Help("Put the requirement on the service or system that contains the replicas.")
+	case isComponent:
+		for _, part := range b.ListParts(subject, r.Subject) {
+			targets = append(targets, b.TargetOfPart[part])
+		}
 	case targets == nil:
-		b.Report("E060", r.Subject.Span,
-			"`%s` is a %s, but requirements apply only to services, systems, stores, standbys and quorums.",
-			name, subject.Symbol.Kind).
+		b.Report("E060", r.Subject.Span, "`%s` is a %s, which has no results of its own.", name, subject.Symbol.Kind).
 			Related(b.DeclaredAt(subject.Symbol)).
 			Help("Declare `system NAME = %s`, and put the requirement on that system.", name)
 	}

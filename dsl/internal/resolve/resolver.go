@@ -24,6 +24,7 @@ type Resolver struct {
 	CreatesReplicas map[*syntax.Members]bool  // the member lists that create new parts
 	NodeNamespaces  []*symbols.Namespace      // by node: the namespace in which it was created
 	TargetOfNode    map[int]int               // by node: its index in Sys.Targets
+	TargetOfPart    map[int]int               // by component with a requirement and no `backup`: its index in Sys.Targets
 	TargetsByKind   map[TargetKey][]int       // by namespace and kind: indexes into Sys.Targets
 	listItems       int                       // the total length of all lists of parts and nodes built so far
 	TooLarge        bool                      // a size limit was exceeded and reported
@@ -39,6 +40,7 @@ func New(v *eval.Evaluator, sys *model.System, graph *lower.Graph) *Resolver {
 		Root:            v.Here,
 		CreatesReplicas: map[*syntax.Members]bool{},
 		TargetOfNode:    map[int]int{},
+		TargetOfPart:    map[int]int{},
 		TargetsByKind:   map[TargetKey][]int{},
 	}
 }

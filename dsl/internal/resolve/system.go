@@ -20,10 +20,14 @@ func (r *Resolver) AddTarget(sym *symbols.Symbol, node int, name, title string) 
 	r.TargetOfNode[node] = len(r.Sys.Targets)
 	key := TargetKey{In: sym.Space, Kind: sym.Kind}
 	r.TargetsByKind[key] = append(r.TargetsByKind[key], len(r.Sys.Targets))
+	kind := sym.Kind
+	if kind == symbols.BFTKind { // Programs expect only the kinds that model.Target lists.
+		kind = symbols.QuorumKind
+	}
 	r.Sys.Targets = append(r.Sys.Targets, model.Target{
 		Name:  name,
 		Title: title,
-		Kind:  string(sym.Kind),
+		Kind:  string(kind),
 		Node:  node,
 		Pos:   r.Pos(sym.Name.Span),
 

@@ -15,6 +15,7 @@ const (
 	LetKind         Kind = "let"
 	StandbyKind     Kind = "standby"
 	QuorumKind      Kind = "quorum"
+	BFTKind         Kind = "bft"
 	NetworkKind     Kind = "network"
 	CrewKind        Kind = "crew"
 	UseKind         Kind = "use"
@@ -31,7 +32,7 @@ func (k Kind) String() string {
 		return "used file"
 	case MaintenanceKind:
 		return "maintenance window"
-	case "vote", "bft":
+	case "vote", BFTKind:
 		return "`" + string(k) + "` group"
 	}
 	return string(k)
