@@ -88,9 +88,15 @@ func (a *Analyzer) Displayed() []string { return summary.Displayed(a.System, a.T
 // Recorded returns the targets whose entries come first in JSON; see summary.Recorded.
 func (a *Analyzer) Recorded() []string { return summary.Recorded(a.System, a.Targets) }
 
-// Watched returns the headline services, after those that programs expect; see summary.Watched.
+// Watched returns the headline services, after any system below them that programs expect; see summary.Watched.
 func (a *Analyzer) Watched() []string {
-	return lists.Unique(slices.Concat(summary.Watched(a.System, a.Targets), a.Headline()))
+	return lists.Unique(slices.Concat(summary.Watched(summary.AsWritten(a.System), a.Targets), a.Headline()))
+}
+
+// Expected returns the services whose entries and plans programs rely on, and then any other headline service.
+func (a *Analyzer) Expected() []string {
+	watched := summary.Watched(a.System, a.Targets)
+	return lists.Unique(slices.Concat(watched, summary.ChooseAsCompiled(a.System, a.Targets), a.Headline()))
 }
 
 // isSelected reports whether a.Targets contains the named service or system. An empty a.Targets selects every name.
@@ -102,9 +108,12 @@ func (a *Analyzer) isSelected(name string) bool {
 // (see summary.Watched), or else the only one in the headline. subject names the output in the error message, as in
 // "The blocks view".
 func OnlyHeadline(sys *model.System, selected []string, subject string) (string, error) {
-	names := summary.Choose(sys, selected)
-	if watched := summary.Watched(sys, selected); len(watched) == 1 {
-		names = watched
+	names := summary.Watched(sys, selected)
+	if len(names) != 1 {
+		names = summary.ChooseAsCompiled(sys, selected)
+	}
+	if len(names) != 1 {
+		names = summary.Choose(sys, selected)
 	}
 	if len(names) == 0 {
 		return "", failure.Invalid("Add a `service` to the model.",

@@ -343,7 +343,7 @@ func (a *Analyzer) explainedTargets() (names, helpers []string) {
 	}
 	sys := a.System
 	candidates := summary.Recorded(sys, nil)
-	headline := a.Watched()
+	headline := a.Expected()
 	needed := sys.Needed() // by node: whether anything depends on it
 	for i, t := range sys.Targets {
 		if slices.Contains(headline, t.Name) {

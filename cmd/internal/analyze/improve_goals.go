@@ -74,7 +74,7 @@ func (g goal) isSimulated(ctx context.Context, rater *answer.Rater) bool {
 // opts.AllTargets, to all top-level services. Otherwise the goals come from the requirements on the selected services.
 func (a *Analyzer) goals(ctx context.Context, opts ImproveOptions) []goal {
 	sys := a.System
-	names := a.Watched()
+	names := a.Expected()
 	decisive := summary.Watched(sys, a.Targets)
 	if opts.AllTargets {
 		names, _ = a.explainedTargets()

@@ -148,7 +148,7 @@ func (a *Analyzer) mainResults(results []model.Result) []model.Result {
 	if a.Targets != nil {
 		return results
 	}
-	names := a.Watched()
+	names := a.Expected()
 	for _, q := range a.System.Requirements {
 		if q.Measure == model.RPO { // It does not follow from the downtime.
 			continue

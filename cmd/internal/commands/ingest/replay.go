@@ -14,6 +14,7 @@ import (
 	"nines/cmd/internal/output/render"
 	"nines/cmd/internal/output/report/events"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
 )
@@ -160,13 +161,15 @@ func runReplay(p *cli.Program, modelFile, faultsFile string, f *replayFlags) err
 	if err != nil {
 		return err
 	}
-	headline := name
-	if names := a.Headline(); len(names) == 1 {
-		headline = names[0]
+	candidates := []string{name}
+	for _, names := range [][]string{summary.ChooseAsCompiled(a.System, a.Targets), a.Headline()} {
+		if len(names) == 1 {
+			candidates = append(candidates, names[0])
+		}
 	}
 	var inputNotes []model.Diagnostic
 	if isServer(faultsFile) {
-		name, inputNotes, err = readReplayMetrics(p, faultsFile, a.Model, []string{name, headline}, f)
+		name, inputNotes, err = readReplayMetrics(p, faultsFile, a.Model, candidates, f)
 	} else {
 		inputNotes, err = readReplayTables(p, faultsFile, a.System, f)
 	}
@@ -174,7 +177,7 @@ func runReplay(p *cli.Program, modelFile, faultsFile string, f *replayFlags) err
 		return err
 	}
 	if f.observed != "" || f.tolerance.IsSet() {
-		name = replay.Observed(a.System, f.options, name, headline)
+		name = replay.Observed(a.System, f.options, candidates...)
 	}
 	target := slices.IndexFunc(a.System.Targets, func(t model.Target) bool { return t.Name == name })
 	result, err := replay.Run(p.Ctx, a.System, a.System.Targets[target], f.options)

@@ -23,7 +23,43 @@ import (
 // Users call whatever nothing depends on. If only one of these, or of the services with an SLO, has a requirement and is
 // no dependency of another such service, it stands alone. If none has a requirement, the Public services are chosen.
 func Choose(sys *model.System, selected []string) []string {
+	return ChooseAsCompiled(AsWritten(sys), selected)
+}
+
+// ChooseAsCompiled is Choose without AsWritten, so it can take a service that is called with a retry for one that users
+// call. Like Watched, it names services that programs rely on, and is not for people.
+func ChooseAsCompiled(sys *model.System, selected []string) []string {
 	return chooseAmong(sys, withoutCalledStores(sys, candidates(sys)), selected)
+}
+
+// AsWritten returns a system in which each target is a dependency of all its callers in the model's source. Use it only
+// to ask what depends on what.
+//
+// A caller can bypass the node of a target. With a retry or a timeout, it calls an inner node that lacks the target's
+// random errors, and with a priority it calls a view. Such a node has the name of the target, and gets the target as a
+// soft dependency here.
+func AsWritten(sys *model.System) *model.System {
+	nodeOf := make(map[string]int, len(sys.Targets))
+	for _, t := range sys.Targets {
+		nodeOf[t.Name] = t.Node
+	}
+	var nodes []model.Node // a copy of sys.Nodes, once one of them changes
+	for i := range sys.Nodes {
+		target, isTarget := nodeOf[sys.Nodes[i].Name]
+		if !isTarget || target == i {
+			continue
+		}
+		if nodes == nil {
+			nodes = slices.Clone(sys.Nodes)
+		}
+		nodes[i].Uses = append(slices.Clip(nodes[i].Uses), target)
+	}
+	if nodes == nil {
+		return sys
+	}
+	written := *sys
+	written.Nodes = nodes
+	return &written
 }
 
 func chooseAmong(sys *model.System, all []model.Target, selected []string) []string {
@@ -104,10 +140,15 @@ func servesUsers(sys *model.System, t model.Target) bool {
 	return t.Kind != "quorum"
 }
 
-// IsComponent reports whether the named target is a single component with a backup, whose kind is "standby".
+// IsComponent reports whether the named target is a single component with a backup or a requirement, whose kind is
+// "standby".
 func IsComponent(sys *model.System, name string) bool {
-	p := sys.ProtectionOf(name)
-	return p != nil && p.Standby == model.None && len(p.Holders) == 1 && sys.Parts[p.Holders[0]].Name == name
+	if p := sys.ProtectionOf(name); p != nil {
+		return p.Standby == model.None && len(p.Holders) == 1 && sys.Parts[p.Holders[0]].Name == name
+	}
+	isTarget := func(t model.Target) bool { return t.Name == name && t.Kind == "standby" }
+	isPart := func(p model.Part) bool { return p.Name == name && p.Kind == model.Component }
+	return slices.ContainsFunc(sys.Targets, isTarget) && slices.ContainsFunc(sys.Parts, isPart)
 }
 
 // ViewOf returns the name of the target that t is a view of, or "" if t is not a view. For example, "db.read" and
