@@ -25,6 +25,7 @@ type comparison struct {
 
 	compared, refused, tooSlow atomic.Int64 // numbers of commands
 	evaluated                  atomic.Int64 // the number of models whose results were compared
+	unevaluated                atomic.Int64 // the number of drafts whose downtime is unknown
 
 	mu       sync.Mutex
 	known    map[string]bool // the IDs of the findings that are accepted or already reported
@@ -47,16 +48,19 @@ func (c *comparison) compareScripts() {
 	}
 }
 
-// compareInputs compares models and tables on all cores.
+// compareInputs compares models, tables and imports on all cores.
 func (c *comparison) compareInputs(inputs []input) {
 	queue := make(chan input)
 	var workers sync.WaitGroup
 	for range runtime.NumCPU() {
 		workers.Go(func() {
 			for in := range queue {
-				if filepath.Ext(in.file) == ".csv" {
+				switch {
+				case in.format != "":
+					c.compareImport(in)
+				case filepath.Ext(in.file) == ".csv":
 					c.compareCommand(in, "fit")
-				} else {
+				default:
 					c.compareModel(in)
 				}
 			}

@@ -13,15 +13,16 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
-// An input is a model, a table of incidents or a script.
+// An input is a model, a table of incidents, a file to import or a script.
 type input struct {
 	origin string // where a contributor finds it
 	file   string // holds the text, beside any files that it uses; empty for a script
 	text   string
+	format string // the format of a file to import; otherwise empty
 }
 
-// findInputs returns the distinct models and tables in the given files and folders. Those that are part of another
-// file are unpacked below the folder work.
+// findInputs returns the distinct inputs in the given files and folders. Those that are part of another file are
+// unpacked below the folder work.
 func findInputs(paths []string, work string) []input {
 	var inputs []input
 	seen := map[string]bool{}
@@ -45,36 +46,41 @@ func findInputs(paths []string, work string) []input {
 
 func inputsIn(file, work string) []input {
 	switch {
-	case isInput(file):
-		return []input{{origin: file, file: file, text: readFile(file)}}
 	case strings.HasSuffix(file, ".txtar"):
 		return unpackArchive(file, newFolder(work))
 	case strings.HasSuffix(file, ".md"):
-		return unpackModels(file, codeBlocks(readFile(file)), newFolder(work))
+		return unpackSnippets(file, codeBlocks(readFile(file)), newFolder(work))
 	case strings.HasSuffix(file, "_test.go"):
-		return unpackModels(file, stringLiterals(readFile(file)), newFolder(work))
+		return unpackSnippets(file, stringLiterals(readFile(file)), newFolder(work))
+	}
+	return asInput(file, file)
+}
+
+// asInput returns the input that a file is, or nil.
+func asInput(origin, file string) []input {
+	switch filepath.Ext(file) {
+	case ".nines", ".csv":
+		return []input{{origin: origin, file: file, text: readFile(file)}}
+	case ".yaml", ".yml", ".json", ".tf":
+		text := readFile(file)
+		if format, _ := importFormat(text); format != "" {
+			return []input{{origin: origin, file: file, text: text, format: format}}
+		}
 	}
 	return nil
 }
 
-func isInput(file string) bool {
-	return strings.HasSuffix(file, ".nines") || strings.HasSuffix(file, ".csv")
-}
-
-// unpackArchive writes all files of a txtar archive into a folder, and returns the models and tables among them.
+// unpackArchive writes all files of a txtar archive into a folder, and returns the inputs among them.
 func unpackArchive(archive, folder string) []input {
 	var inputs []input
 	for _, member := range txtar.Parse([]byte(readFile(archive))).Files {
-		text := string(member.Data)
-		file := writeFile(folder, strings.ReplaceAll(member.Name, "..", "_"), text)
-		if isInput(file) {
-			inputs = append(inputs, input{origin: archive + ":" + member.Name, file: file, text: text})
-		}
+		file := writeFile(folder, strings.ReplaceAll(member.Name, "..", "_"), string(member.Data))
+		inputs = append(inputs, asInput(archive+":"+member.Name, file)...)
 	}
 	return inputs
 }
 
-// A snippet is quoted text that may be a model.
+// A snippet is quoted text that may be a model or a file to import.
 type snippet struct {
 	line int
 	text string
@@ -82,16 +88,18 @@ type snippet struct {
 
 var wholeModel = regexp.MustCompile(`(?s)\b(component|external|domain) .*\b(service|system|standby|quorum|store) `)
 
-// unpackModels writes the snippets that look like whole models into a folder, and returns them.
-func unpackModels(source string, snippets []snippet, folder string) []input {
+// unpackSnippets writes the snippets that look like whole models or files to import below a folder, and returns them.
+// Each gets its own folder, because Terraform reads a whole one.
+func unpackSnippets(source string, snippets []snippet, folder string) []input {
 	var inputs []input
 	for i, s := range snippets {
-		if wholeModel.MatchString(s.text) {
-			inputs = append(inputs, input{
-				origin: fmt.Sprintf("%s:%d", source, s.line),
-				file:   writeFile(folder, fmt.Sprintf("%d.nines", i), s.text),
-				text:   s.text,
-			})
+		_, extension := importFormat(s.text)
+		if extension == "" && wholeModel.MatchString(s.text) {
+			extension = ".nines"
+		}
+		if extension != "" {
+			file := writeFile(folder, fmt.Sprintf("%d/%[1]d%s", i, extension), s.text)
+			inputs = append(inputs, asInput(fmt.Sprintf("%s:%d", source, s.line), file)...)
 		}
 	}
 	return inputs

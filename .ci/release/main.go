@@ -1,11 +1,13 @@
 // Command release runs a released nines and a candidate on the same inputs, so it needs no expected values. It prints
 // one line for each command that the candidate ends with another exit code, whose JSON or CSV lacks a field or the name
-// of a service, or that leaves another set of files.
+// of a service, or that leaves another set of files. It also prints one for each file whose first import, or whose
+// update of the release's draft, has less downtime than that draft.
 //
-//	go run ./.ci/release [-accept FILE] [-keep FOLDER] RELEASED CANDIDATE PATH...
+//	go run ./.ci/release [-accept FILE] [-keep FOLDER] [-imports FOLDER] RELEASED CANDIDATE PATH...
 //
-// The inputs are typical lines of users' scripts, and the models and tables in the given files and folders. Every new
-// error comes with a test that triggers it, so the best files are the tests that have changed since the release.
+// The inputs are typical lines of users' scripts, and the models, tables and files to import in the given files and
+// folders. Every new error comes with a test that triggers it, so the best files are the tests that have changed since
+// the release.
 // Inputs that the release refuses, or needs too long for, are left out.
 package main
 
@@ -23,10 +25,11 @@ import (
 func main() {
 	log.SetFlags(0)
 	accept := flag.String("accept", "", "leave out the findings whose ID starts a line of `FILE`")
-	keep := flag.String("keep", "", "save the input of each finding in `FOLDER`, as ID.nines or ID.csv")
+	keep := flag.String("keep", "", "save the input of each finding in `FOLDER`, named after its ID")
+	imports := flag.String("imports", "", "add the files to import that are in `FOLDER`, but not its other inputs")
 	flag.Parse()
 	if flag.NArg() < 3 {
-		log.Fatal("usage: release [-accept FILE] [-keep FOLDER] RELEASED CANDIDATE PATH...")
+		log.Fatal("usage: release [-accept FILE] [-keep FOLDER] [-imports FOLDER] RELEASED CANDIDATE PATH...")
 	}
 	c := &comparison{
 		released:  findProgram(flag.Arg(0)),
@@ -36,11 +39,17 @@ func main() {
 		work:      newFolder(""),
 	}
 	inputs := findInputs(flag.Args()[2:], c.work)
+	if *imports != "" {
+		inputs = withImports(inputs, findInputs([]string{*imports}, c.work))
+	}
 	c.compareScripts()
 	c.compareInputs(inputs)
 	exitOnError(os.RemoveAll(c.work))
 	fmt.Printf("Compared %d commands on %d scripts and %d inputs. The release refused %d more, and was too slow for %d.\n",
 		c.compared.Load(), len(scripts)+len(subjectScripts), len(inputs), c.refused.Load(), c.tooSlow.Load())
+	if n := c.unevaluated.Load(); n > 0 {
+		fmt.Printf("Could not evaluate %d drafts.\n", n)
+	}
 	exitOnError(c.verdict())
 }
 

@@ -75,6 +75,9 @@ func TestFindInputs(t *testing.T) {
 	writeFile(".", "b.txtar", "exec nines\n-- sub/log.csv --\nb\n-- want.txt --\nc\n")
 	writeFile(".", "c_test.go", "package c // `\n"+`var a, b = "other", "component c {}\nsystem s = c"`)
 	writeFile(".", "d.nines", "d")
+	writeFile(".", "e_test.go", "package e\n"+`var e = "services:\n  web: {}"`)
+	writeFile(".", "f.tf", `resource "aws_instance" "f" {}`)
+	writeFile(".", "other.yaml", "jobs:")
 	writeFile(".", "same.nines", "d")
 	var got []string
 	for _, in := range findInputs([]string{"."}, t.TempDir()) {
@@ -83,7 +86,8 @@ func TestFindInputs(t *testing.T) {
 			t.Errorf("%s does not hold the text of %s", in.file, in.origin)
 		}
 	}
-	if want := []string{"a.md:2", "b.txtar:sub/log.csv", "c_test.go:2", "d.nines"}; !slices.Equal(got, want) {
+	want := []string{"a.md:2", "b.txtar:sub/log.csv", "c_test.go:2", "d.nines", "e_test.go:2", "f.tf"}
+	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -115,6 +119,42 @@ func TestVerdict(t *testing.T) {
 		c.compareInputs(findInputs([]string{writeFile(work, "a.nines", "a")}, work))
 		if err := c.verdict(); (err == nil) != test.passes {
 			t.Errorf("%+v: got the verdict %v", test, err)
+		}
+	}
+}
+
+// TestImports compares shell scripts whose drafts hold nothing but their downtime.
+func TestImports(t *testing.T) {
+	program := func(first, updated string) string {
+		file := writeFile(t.TempDir(), "nines", `#!/bin/sh
+case "$4" in
+-o) echo '`+first+`' >"$5" ;;
+--update) echo '`+updated+`' >"$5" ;;
+*) echo '{"results": [{"name": "shop", "measures": {"downtime": {'"$(cat "$4")"'}}}]}' ;;
+esac`)
+		exitOnError(os.Chmod(file, 0o777))
+		return file
+	}
+	const same = `"value": 100`
+	for _, test := range []struct {
+		first, updated string
+		findings       int
+	}{
+		{first: `"value": 200`, updated: `"value": 99.99999999999`},
+		{first: `"value": 90, "low": 80, "high": 100`, updated: same},
+		{first: `"value": 99.999`, updated: same, findings: 1},
+		{first: same, updated: `"value": 0`, findings: 1},
+	} {
+		work := t.TempDir()
+		c := &comparison{
+			released:  program(same, same),
+			candidate: program(test.first, test.updated),
+			known:     map[string]bool{},
+			work:      work,
+		}
+		c.compareInputs(findInputs([]string{writeFile(work, "compose.yaml", "services:\n")}, work))
+		if c.findings != test.findings || c.compared.Load() != 2 {
+			t.Errorf("%+v: got %d findings in %d commands", test, c.findings, c.compared.Load())
 		}
 	}
 }
