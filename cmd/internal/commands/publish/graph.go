@@ -39,8 +39,8 @@ Choose the diagram with --view:
   blocks   a reliability block diagram of one service or system
   domains  the contents of each failure domain, such as an availability zone
 
-Each node shows its availability and its redundancy. Color marks the few largest
-causes of downtime of one service, which the caption names. With --down, the
+Each node shows its availability and its redundancy. In the first two views,
+color marks the few largest causes of downtime of one service. With --down, the
 title says what a failure does to the main services, and color marks what fails.
 
 Equal regions and cells are drawn once, in a frame with their number. A copy

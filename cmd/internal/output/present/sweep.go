@@ -100,7 +100,7 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *sweeps.Sweep, pa
 		s.Lead = s.Subjects.Lead
 	}
 	recorded := a.Recorded()
-	shown := slices.Concat(recorded, s.Subjects.Services)
+	shown := slices.Concat(recorded, s.Subjects.Services, a.Expected())
 	if onlyLoss := !slices.ContainsFunc(model.Measures(), s.Requests); onlyLoss {
 		shown = slices.DeleteFunc(shown, func(name string) bool { return a.System.ProtectionOf(name) == nil })
 	}

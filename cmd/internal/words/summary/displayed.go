@@ -37,7 +37,7 @@ func Displayed(sys *model.System, selected []string) []string {
 	if len(selected) > 0 || len(lists.UniqueBy(namesOf(whole), model.Unindexed)) <= FewServices {
 		return selected
 	}
-	names := slices.Concat(Choose(sys, nil), namesOf(topLevel(sys, foreground(sys, whole))))
+	names := slices.Concat(Choose(sys, nil), namesOf(topLevel(AsWritten(sys), foreground(sys, whole))))
 	for _, q := range sys.Requirements {
 		names = append(names, sys.Targets[q.Target].Name, ViewOf(sys, sys.Targets[q.Target]))
 	}

@@ -71,6 +71,9 @@ func TestRetriesChangeNoLead(t *testing.T) {
 		if got.Lead != want.Lead || !slices.Equal(got.Headline, want.Headline) {
 			t.Errorf("%s\ngot the lead %s of %q, want %s of %q", retried, got.Lead, got.Headline, want.Lead, want.Headline)
 		}
+		if got.Compares != want.Compares {
+			t.Errorf("%s\ngot Compares %t, want %t", retried, got.Compares, want.Compares)
+		}
 		if got, want := Watched(AsWritten(with), nil), Watched(without, nil); !slices.Equal(got, want) {
 			t.Errorf("%s\ngot the watched services %q, want %q", retried, got, want)
 		}

@@ -118,7 +118,7 @@ func (s Story) usersOfData(q *model.Requirement) []string {
 	if !q.IsAboutLoss() && !q.Measure.OfData() {
 		return nil
 	}
-	sys := s.System
+	sys := AsWritten(s.System)
 	store := s.ServiceOf(q)
 	views := lists.Filter(sys.Targets, func(t model.Target) bool { return t.Name == store || ViewOf(sys, t) == store })
 	needsIt := func(t model.Target) bool {
@@ -162,7 +162,7 @@ func Contenders(sys *model.System, selected []string) []string {
 func areAlternatives(sys *model.System, headline []model.Target) bool {
 	isPublic := func(t model.Target) bool { return t.Public || t.Entry }
 	isSLOStatement := func(q model.Requirement) bool { return strings.HasPrefix(q.Text, "slo ") }
-	return !slices.ContainsFunc(headline, isPublic) && !shareService(sys, headline) &&
+	return !slices.ContainsFunc(headline, isPublic) && !shareService(AsWritten(sys), headline) &&
 		!slices.ContainsFunc(sys.Requirements, isSLOStatement)
 }
 
