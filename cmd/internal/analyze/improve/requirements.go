@@ -3,9 +3,9 @@ package improve
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/words/written"
 	"nines/model"
 )
 
@@ -96,7 +96,7 @@ func quickCheck(
 }
 
 // TextOf returns the source text of a requirement, without the leading "require".
-func TextOf(q *model.Requirement) string { return strings.TrimPrefix(q.Text, "require ") }
+func TextOf(q *model.Requirement) string { return written.RequirementOf(q.Text).Text }
 
 // broken returns the requirements that the original system meets and the changed system misses. Each is returned as
 // its source text, without the leading "require".

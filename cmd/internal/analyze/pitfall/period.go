@@ -3,10 +3,10 @@ package pitfall
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/written"
 	"nines/model"
 )
 
@@ -16,7 +16,7 @@ import (
 func (c *misreadingCheck) dataPeriodNote() *model.Diagnostic {
 	sys := c.System
 	namesPeriod := func(q model.Requirement) bool {
-		return q.Measure.OfData() && strings.Contains(q.Text, string(q.Measure)+"(")
+		return q.Measure.OfData() && written.RequirementOf(q.Text).NamesPeriod
 	}
 	const longMission = mediumFactor * model.Year // a year and a half
 	if sys.Mission < longMission || slices.ContainsFunc(sys.Requirements, namesPeriod) {

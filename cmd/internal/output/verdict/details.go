@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/words/written"
 	"nines/model"
 )
 
@@ -38,7 +39,7 @@ func (w *Writer) Details() []string {
 	}
 	// With --sure, the chance decides the verdict, so the distance of the value from the threshold is not given.
 	decidedByValue := w.Wanted == 0 && w.Value != nil
-	hasUnstatedShare := w.Requirement.Within > 0 && !strings.Contains(w.Requirement.Text, " with ")
+	hasUnstatedShare := w.Requirement.Within > 0 && !written.RequirementOf(w.Requirement.Text).StatesShare
 	if decidedByValue && quantity.Finite(w.Value.Value) && (w.Status == model.Fail || hasUnstatedShare && w.Value.Value < 1) {
 		lines = append(lines, w.shortfall())
 	}

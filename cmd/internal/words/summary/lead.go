@@ -3,9 +3,9 @@ package summary
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/written"
 	"nines/model"
 )
 
@@ -161,7 +161,7 @@ func Contenders(sys *model.System, selected []string) []string {
 // design if one is public, if two depend on the same service, or if the model has an `slo` statement.
 func areAlternatives(sys *model.System, headline []model.Target) bool {
 	isPublic := func(t model.Target) bool { return t.Public || t.Entry }
-	isSLOStatement := func(q model.Requirement) bool { return strings.HasPrefix(q.Text, "slo ") }
+	isSLOStatement := func(q model.Requirement) bool { return written.RequirementOf(q.Text).IsSLO }
 	return !slices.ContainsFunc(headline, isPublic) && !shareService(sys, headline) &&
 		!slices.ContainsFunc(sys.Requirements, isSLOStatement)
 }

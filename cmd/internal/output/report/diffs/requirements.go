@@ -14,6 +14,7 @@ import (
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/written"
 	"nines/model"
 )
 
@@ -329,7 +330,7 @@ func fixScope(group, listed []*report.Requirement, rowForEach bool) string {
 // shortName returns a short name for a requirement, such as "shop.mttf". It returns the whole text for a requirement
 // without a measure, or one that does not start with `require`.
 func shortName(r *report.Requirement) string {
-	if r.Measure == "" || !strings.HasPrefix(r.Text, "require ") {
+	if r.Measure == "" || !written.RequirementOf(r.Text).IsRequire {
 		return r.DisplayText()
 	}
 	return r.Name + "." + r.Measure

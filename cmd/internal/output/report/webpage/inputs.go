@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/output/report/explained"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/written"
 )
 
 // This file builds the blocks of the HTML report that show the inputs of the model.
@@ -36,8 +37,7 @@ func (v *pageData) params() layout.Block {
 		if d.Kind != "param" {
 			continue
 		}
-		_, value, _ := strings.Cut(d.Text, "=")
-		value = strings.TrimSpace(value)
+		value := written.ParamValue(d.Text)
 		if i := slices.IndexFunc(v.Answer.Set, func(s report.Setting) bool { return s.Name == d.Name }); i >= 0 {
 			value = fmt.Sprintf("%s (from --set, instead of %s)", v.Answer.Set[i].Value, value)
 		}
@@ -57,7 +57,7 @@ func (v *pageData) statements() layout.Block {
 		if slices.Contains(structuralKinds, d.Kind) {
 			continue
 		}
-		head, settings := splitStatement(cleanLines(d.Text))
+		head, settings := splitStatement(d.Text)
 		ownAvailability := d.Alone
 		comments := safe.Text(d.Said)
 		t.Rows = append(t.Rows, []string{
@@ -70,13 +70,13 @@ func (v *pageData) statements() layout.Block {
 // splitStatement takes apart a statement of the form "head { settings }", which has one setting on each line. Within a
 // setting, it reduces each run of spaces to one.
 func splitStatement(text string) (head string, settings []string) {
-	head, body, _ := strings.Cut(text, "{")
-	for _, line := range strings.Split(strings.TrimSuffix(body, "}"), "\n") {
+	head, body := written.Body(text)
+	for line := range strings.Lines(cleanLines(body)) {
 		if words := strings.Fields(line); len(words) > 0 {
 			settings = append(settings, strings.Join(words, " "))
 		}
 	}
-	return strings.TrimSpace(head), settings
+	return cleanLines(head), settings
 }
 
 // basicEvents lists the first 200 basic events of a fault tree. It is empty for any other model.
