@@ -114,6 +114,8 @@ var table = []struct {
 	{general, (*finder).shallowCheck, optimistic},
 	{general, (*finder).deepCheck, optimistic},
 	{general, (*finder).retriedRejections, pessimistic},
+	{general, (*finder).failoverNeed, optimistic},
+	{general, (*finder).crewOfVendor, pessimistic},
 }
 
 // Find returns the other readings of a model that has no errors. The patterns take turns in the order of the table, so

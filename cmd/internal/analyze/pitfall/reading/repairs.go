@@ -1,8 +1,11 @@
 package reading
 
 import (
+	"fmt"
 	"slices"
 
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/written"
 	"nines/dsl"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -31,6 +34,68 @@ func (f *finder) needAfterRepair() {
 				confirm("put `needs` on a line of its own")
 		}
 	}
+}
+
+// crewOfVendor finds the `crew` of a service that needs a component with an `availability`. The crew repairs that
+// component too, so its outages last longer than the stated availability allows.
+func (f *finder) crewOfVendor() {
+	uses := f.crewedNeeds()
+	for _, first := range lists.UniqueBy(uses, func(u crewedNeed) string { return lastName(u.ref) }) {
+		name := lastName(first.ref)
+		var edits []model.Edit
+		for i, u := range uses {
+			switch {
+			case lastName(u.ref) != name:
+			case u.isOnlyTask:
+				edits = append(edits, replace(u.crew, ""))
+			default: // A crew does not reach through a `let`.
+				alias := fmt.Sprintf("%s-without-crew-%d", name, i)
+				declaration := fmt.Sprintf("let %s = %s\n", alias, f.typed(u.ref))
+				edits = append(edits, replace(u.ref, alias), before(u.service, declaration))
+			}
+		}
+		r := f.add(first.crew, edits...).
+			means("The crew of `%s` also repairs `%s`, so `%[2]s` is down for longer than its `availability` says.",
+				first.service.Name.Text, name).
+			otherwise("If `%s` never waits for the crew", name).
+			help("In that case, remove this clause, and list what the crew repairs after `repairs` in a `crew` statement.")
+		r.confirm("list `" + name + "` there too")
+		r.Note.Second = posOf(first.crew)
+	}
+}
+
+// A crewedNeed is a reference from a service with a crew to a component with an `availability`.
+type crewedNeed struct {
+	service    *syntax.Service
+	crew       *syntax.RepairedBy
+	ref        *syntax.Ref
+	isOnlyTask bool // the clause gives the crew nothing else to repair
+}
+
+// crewedNeeds leaves out replicas, such as `pod x 3`, because they are the service's own.
+func (f *finder) crewedNeeds() (all []crewedNeed) {
+	for s, crew := range clauses[*syntax.RepairedBy](f) {
+		service, isService := s.(*syntax.Service)
+		if !isService || crew.OneFailure {
+			continue
+		}
+		needed := written.All[*syntax.Ref](syntax.OfType[*syntax.Needs](service.Clauses)...)
+		var vendors []*syntax.Ref
+		tasks := 0
+		syntax.Dependencies(s, func(ref *syntax.Ref, copied *syntax.Members) {
+			if c, ok := f.declaration(ref).(*syntax.Component); ok && c.Kind == "component" {
+				tasks++
+				if copied == nil && slices.Contains(needed, ref) && syntax.Has[*syntax.Availability](c.Clauses) {
+					vendors = append(vendors, ref)
+				}
+			}
+		})
+		isOnlyTask := tasks == 1 && !syntax.Has[*syntax.Runs](service.Clauses)
+		for _, ref := range vendors {
+			all = append(all, crewedNeed{service: service, crew: crew, ref: ref, isOnlyTask: isOnlyTask})
+		}
+	}
+	return all
 }
 
 // commonRepairs finds a `common cause` whose replicas have a random repair time each.

@@ -3,9 +3,11 @@ package reading
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/written"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -66,6 +68,67 @@ func (f *finder) noFailback() {
 			otherwise("With failback").
 			help("If it does fail back, add `returns` to `%s`.", s.Name.Text)
 	}
+}
+
+// coordinatorWords are in the names of the things that only a failover needs.
+var coordinatorWords = []string{
+	"control", "controller", "controlplane", "orchestrator", "operator", "manager", "monitor", "failover", "transfer",
+	"dns", "route53", "vip", "dcs", "etcd", "consul", "zookeeper", "zk", "patroni", "sentinel", "witness", "arbiter",
+}
+
+// failoverNeed finds `standby db { pg x 2 needs san }`, which reads as if the members needed the component. A member
+// that is a service has a `needs` of its own for that, and a group such as a quorum usually decides on the failover.
+func (f *finder) failoverNeed() {
+	isCoordinator := func(word string) bool { return slices.Contains(coordinatorWords, word) }
+	for s, n := range f.standbys {
+		if s.Needs == nil || f.partOf(n.Children[0]) == nil {
+			continue
+		}
+		for _, ref := range syntax.OfType[*syntax.Ref](s.Needs) {
+			_, isComponent := f.declaration(ref).(*syntax.Component)
+			words := strings.FieldsFunc(strings.ToLower(lastName(ref)), func(c rune) bool { return c == '-' || c == '_' })
+			if !isComponent || slices.ContainsFunc(words, isCoordinator) {
+				continue
+			}
+			name := syntax.Written(ref)
+			edits := f.alsoNeeding(s, name)
+			if edits == nil {
+				continue
+			}
+			f.add(ref, edits...).
+				means("Only the failover of `%s` needs `%s`, so `%[1]s` stays up while `%[2]s` is down.", s.Name.Text, name).
+				otherwise("If `%s` cannot run without it", s.Name.Text).
+				help("In that case, also add `needs %s` to each service that needs `%s`.", name, s.Name.Text).
+				confirm("")
+		}
+	}
+}
+
+// alsoNeeding returns the edits with which the direct users of s need another name too.
+func (f *finder) alsoNeeding(s syntax.Statement, name string) (edits []model.Edit) {
+	usesIn := func(user syntax.Node) []*syntax.Ref {
+		return lists.Filter(written.All[*syntax.Ref](user), func(ref *syntax.Ref) bool { return f.declaration(ref) == s })
+	}
+	addTo := func(user syntax.Node) {
+		for _, ref := range usesIn(user) {
+			edits = append(edits, replace(ref, fmt.Sprintf("series(%s, %s)", f.typed(ref), name)))
+		}
+	}
+	for _, user := range f.statements {
+		switch user.(type) {
+		case *syntax.System, *syntax.Let:
+			addTo(user)
+		}
+	}
+	for _, needs := range clauses[*syntax.Needs](f) {
+		addTo(needs)
+	}
+	for service, runs := range clauses[*syntax.Runs](f) {
+		if usesIn(runs) != nil {
+			edits = append(edits, f.extend(service, "\nneeds "+name))
+		}
+	}
+	return edits
 }
 
 // idleFailure finds a spare that has to start, such as a generator, but fails as often while it is off.
