@@ -108,7 +108,7 @@ func (f *Finder) addDialsOf(n syntax.Node, s syntax.Statement) {
 		f.add(backupInterval, times, n.Every)
 		f.add(restore, times, n.Restore)
 		for _, d := range f.found[first:] {
-			d.clause = &clause{at: n.Span, source: f.sourceOf(n), file: f.index.Text(n.Pos.Filename)}
+			d.clause = &clause{backup: n, file: f.index.Text(n.Pos.Filename)}
 		}
 	case *syntax.HealthCheck:
 		f.add(checkInterval, times, n.Every)

@@ -2,8 +2,8 @@ package dials
 
 import (
 	"slices"
-	"strings"
 
+	"nines/cmd/internal/words/written"
 	"nines/dsl"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -39,18 +39,26 @@ func (d *Dial) IsMovedBy(edits []model.Edit) bool {
 	return d.clause != nil && slices.ContainsFunc(edits, d.clause.isWrittenBy)
 }
 
-// A clause is the text around a dial, which a fix may move.
+// A clause is the backup around a dial, which a fix may move.
 type clause struct {
-	at     syntax.Span
-	source string
+	backup *syntax.Backup
 	file   string // the whole text
 }
 
-func (c *clause) isWrittenBy(e model.Edit) bool { return strings.Contains(e.Text, c.source) }
+// copyIn returns the backup of the statement that e inserts, if it equals c. Its offsets refer to e.Text.
+func (c *clause) copyIn(e model.Edit) *syntax.Backup {
+	standby, ok := written.Statement(e.Text).(*syntax.Standby)
+	if !ok || standby.Backup == nil || syntax.Written(standby.Backup) != syntax.Written(c.backup) {
+		return nil
+	}
+	return standby.Backup
+}
+
+func (c *clause) isWrittenBy(e model.Edit) bool { return c.copyIn(e) != nil }
 
 // contains reports whether an edit changes only a part of c.
 func (c *clause) contains(e model.Edit) bool {
-	at := c.at.ModelPos()
+	at := c.backup.ModelPos()
 	startsInside := e.At.Line > at.Line || e.At.Line == at.Line && e.At.Column > at.Column
 	endsInside := e.At.EndLine < at.EndLine || e.At.EndLine == at.EndLine && e.At.EndColumn <= at.EndColumn
 	return e.At.File == at.File && startsInside && endsInside
@@ -64,10 +72,11 @@ func (d *Dial) Follow(edits []model.Edit) map[model.Edit]model.Edit {
 	c := d.clause
 	inside := slices.DeleteFunc(slices.Clone(edits), func(e model.Edit) bool { return !c.contains(e) })
 	turned := dsl.Apply([]byte(c.file), inside)
-	turned = turned[c.at.Pos.Offset : c.at.EndPos.Offset+len(turned)-len(c.file)]
+	turned = turned[c.backup.Pos.Offset : c.backup.EndPos.Offset+len(turned)-len(c.file)]
 	mover := edits[slices.IndexFunc(edits, c.isWrittenBy)]
 	both := mover
-	both.Text = strings.Replace(mover.Text, c.source, string(turned), 1)
+	moved := c.copyIn(mover)
+	both.Text = mover.Text[:moved.Pos.Offset] + string(turned) + mover.Text[moved.EndPos.Offset:]
 	replacements := map[model.Edit]model.Edit{mover: both}
 	for _, e := range inside {
 		replacements[e] = both
