@@ -3,13 +3,14 @@ package analyze
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/words/written"
 	"nines/dsl"
+	"nines/dsl/syntax"
 	"nines/model"
 )
 
@@ -19,15 +20,21 @@ import (
 type statements struct {
 	*compiled.Model
 	all   []*dsl.Declaration
-	named map[string][]*dsl.Declaration // by their names, without the prefix of a used file
+	named map[string][]*dsl.Declaration  // by their names, without the prefix of a used file
+	trees map[model.Pos]syntax.Statement // by the positions of all
 }
 
 func newStatements(m *compiled.Model) statements {
-	s := statements{Model: m, named: map[string][]*dsl.Declaration{}}
+	s := statements{Model: m, named: map[string][]*dsl.Declaration{}, trees: map[model.Pos]syntax.Statement{}}
 	for _, d := range m.Declarations() {
 		name := d.Name[strings.LastIndex(d.Name, ".")+1:]
 		s.all = append(s.all, &d)
 		s.named[name] = append(s.named[name], &d)
+		if s.trees[d.Pos] == nil { // It is the first statement of its file.
+			for _, tree := range m.Source.Statements(d.Pos.File) {
+				s.trees[tree.Extent().ModelPos()] = tree
+			}
+		}
 	}
 	return s
 }
@@ -54,8 +61,12 @@ func (s statements) around(p model.Pos) *dsl.Declaration {
 	return nil
 }
 
-// token matches a quoted text, a name or a keyword.
-var token = regexp.MustCompile(`"[^"]*"|[\pL\pN_]+(?:-[\pL\pN_]+)*`)
+// wordsOf returns the keywords and names in one of s.all.
+func (s statements) wordsOf(d *dsl.Declaration) []string {
+	node := s.trees[d.Pos]
+	code, _ := written.Split(s.Texts[d.Pos.File][:node.Extent().EndPos.Offset], []syntax.Statement{node})
+	return written.Words(code[node.Extent().Pos.Offset:])
+}
 
 // behind returns the statements that declare t and its components, and those that they refer to.
 func (s statements) behind(t *model.Target) []*dsl.Declaration {
@@ -77,8 +88,8 @@ func (s statements) behind(t *model.Target) []*dsl.Declaration {
 		add(s.named[s.Variant.Scenario]...)
 	}
 	for i := 0; i < len(list); i++ {
-		for _, name := range token.FindAllString(list[i].Text, -1) {
-			add(s.named[name]...)
+		for _, name := range written.Names(s.trees[list[i].Pos]) {
+			add(s.named[name.Text]...)
 		}
 	}
 	return list
@@ -108,7 +119,9 @@ func (s statements) idle() (clauses []idleClause) {
 			line = line[:min(len(line), d.Pos.EndColumn-1)]
 		}
 		text := strings.TrimSpace(string(line[min(len(line), d.Pos.Column-1):]))
-		clauses = append(clauses, idleClause{statement: statement, keyword: token.FindString(text), text: text})
+		if words := written.Words([]byte(text)); len(words) > 0 {
+			clauses = append(clauses, idleClause{statement: statement, keyword: words[0], text: text})
+		}
 	}
 	return clauses
 }
@@ -120,7 +133,7 @@ func (s statements) newlyIdle(before statements) []idleClause {
 	limitsLatency := slices.ContainsFunc(before.System.Requirements, func(q model.Requirement) bool { return q.Latency != nil })
 	return slices.DeleteFunc(s.idle(), func(c idleClause) bool {
 		existed := slices.ContainsFunc(before.all, func(d *dsl.Declaration) bool {
-			return d.Name == c.statement.Name && slices.Contains(token.FindAllString(d.Text, -1), c.keyword)
+			return d.Name == c.statement.Name && slices.Contains(before.wordsOf(d), c.keyword)
 		})
 		wasIdle := slices.ContainsFunc(known, func(old idleClause) bool {
 			isUnused := old.keyword == old.statement.Kind

@@ -11,8 +11,8 @@ import (
 // evidenceNotes says how much of the downtime of the lead of an imported model rests on unchecked inputs. It
 // ranks those inputs by their sensitivity only if the result has a likely range.
 func (a *Analyzer) evidenceNotes(ctx context.Context, results []model.Result, lead string, ranges foundRanges) []model.Diagnostic {
-	evidence := pitfall.ReadEvidence(a.System, a.Texts, a.Variant.Set)
-	if evidence == nil || a.Source == nil {
+	evidence := pitfall.ReadEvidence(a.subject(nil), a.Variant.Set)
+	if evidence == nil {
 		return nil
 	}
 	i := slices.IndexFunc(results, func(r model.Result) bool { return r.Target.Name == lead })

@@ -45,6 +45,7 @@ func (a *Analyzer) readingNotes(ctx context.Context, results []model.Result) []m
 func (a *Analyzer) subject(results []model.Result) pitfall.Subject {
 	return pitfall.Subject{
 		System:  a.System,
+		Source:  a.Source,
 		Texts:   a.Texts,
 		Results: results,
 		Seed:    a.Seed,

@@ -1,15 +1,15 @@
 package pitfall
 
 import (
-	"bytes"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
 
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/written"
+	"nines/dsl/syntax"
 	"nines/model"
 )
 
@@ -48,32 +48,39 @@ func basisOf(comment string) basis {
 // An Evidence holds the markers of a model.
 type Evidence struct {
 	sys    *model.System
-	lines  map[string][]string // by file
-	params map[string]basis    // the params with a marker, by their declared names
-	calls  []model.Pos         // the keyword of each `needs` clause that is unconfirmed
+	lines  map[lineIn]inputLine
+	params map[string]basis // the params with a marker, by their declared names
+	calls  []model.Pos      // the keyword of each `needs` clause that is unconfirmed
 }
 
-// ReadEvidence returns the markers in the files of sys, or nil if there are none. The params in set have been given
+// A lineIn is the number of a line in a file.
+type lineIn struct {
+	file string
+	line int
+}
+
+// An inputLine holds the basis that the comment of a line gives, and the names in its code.
+type inputLine struct {
+	basis basis
+	names []string
+}
+
+// isMarked reports whether a text has the record of an import, or a guess. Only then do the markers of a file count.
+func isMarked(text string) bool {
+	return strings.Contains(text, "# [import-record") || strings.Contains(text, "[guess]")
+}
+
+// ReadEvidence returns the markers in the files of a model, or nil if there are none. The params in set have been given
 // new values, so their markers do not count.
-func ReadEvidence(sys *model.System, texts map[string][]byte, set map[string]string) *Evidence {
-	e := &Evidence{sys: sys, lines: map[string][]string{}, params: map[string]basis{}}
-	for _, file := range slices.Sorted(maps.Keys(texts)) {
-		if !bytes.Contains(texts[file], []byte("# [import-record")) && !bytes.Contains(texts[file], []byte("[guess]")) {
+func ReadEvidence(subject Subject, set map[string]string) *Evidence {
+	e := &Evidence{sys: subject.System, lines: map[lineIn]inputLine{}, params: map[string]basis{}}
+	for file, statements := range subject.files {
+		if !isMarked(string(subject.Texts[file])) { // This saves walking the tree.
 			continue
 		}
-		e.lines[file] = strings.Split(string(texts[file]), "\n")
-		for i, line := range e.lines[file] {
-			code, comment, _ := strings.Cut(line, "#")
-			words := wordsIn(code)
-			switch b := basisOf(comment); {
-			case b == checked || len(words) < 2:
-			case words[0] == "param" && set[words[1]] == "":
-				e.params[words[1]] = b
-			case words[0] == "needs" && b == unconfirmed:
-				column := 1 + strings.Index(code, "needs")
-				e.calls = append(e.calls,
-					model.Pos{File: file, Line: i + 1, Column: column, EndLine: i + 1, EndColumn: column + len("needs")})
-			}
+		_, comments := written.Split(subject.Texts[file], statements)
+		if slices.ContainsFunc(slices.Collect(maps.Values(comments)), isMarked) {
+			e.addFile(file, statements, comments, set)
 		}
 	}
 	if len(e.lines) == 0 {
@@ -82,18 +89,35 @@ func ReadEvidence(sys *model.System, texts map[string][]byte, set map[string]str
 	return e
 }
 
-// wordsIn returns the keywords, names and numbers in a line of code.
-func wordsIn(code string) []string {
-	return strings.FieldsFunc(code, func(c rune) bool {
-		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '-' && c != '_'
-	})
+func (e *Evidence) addFile(file string, statements []syntax.Statement, comments map[int]string, set map[string]string) {
+	for line, comment := range comments {
+		e.lines[lineIn{file: file, line: line}] = inputLine{basis: basisOf(comment)}
+	}
+	for _, name := range written.Names(statements...) {
+		at := lineIn{file: file, line: name.Pos.Line}
+		line := e.lines[at]
+		line.names = append(line.names, name.Text)
+		e.lines[at] = line
+	}
+	for _, p := range written.All[*syntax.Param](statements...) {
+		if b := basisOf(comments[p.Pos.Line]); b != checked && set[p.Name.Text] == "" {
+			e.params[p.Name.Text] = b
+		}
+	}
+	for _, needs := range written.All[*syntax.Needs](statements...) {
+		keyword := syntax.Span{Pos: needs.Pos, EndPos: needs.Items[0].Pos}
+		startsWithKeyword := keyword.Pos != keyword.EndPos // unlike `10% needs db`
+		if startsWithKeyword && basisOf(comments[needs.Pos.Line]) == unconfirmed {
+			e.calls = append(e.calls, keyword.ModelPos())
+		}
+	}
 }
 
 // Softened returns the edits that turn the unconfirmed calls into soft dependencies, or nil if there are none.
 func (e *Evidence) Softened() []model.Edit {
 	var edits []model.Edit
 	for _, at := range e.calls {
-		edits = append(edits, model.Edit{At: at, Text: "optional"})
+		edits = append(edits, model.Edit{At: at, Text: "optional "})
 	}
 	return edits
 }
@@ -153,18 +177,14 @@ type inputGroup struct {
 func (e *Evidence) inputsAt(positions []model.Pos) inputGroup {
 	var g inputGroup
 	for _, at := range positions {
-		lines := e.lines[at.File]
-		if at.Line < 1 || at.Line > len(lines) {
-			continue
+		line := e.lines[lineIn{file: at.File, line: at.Line}]
+		if line.basis != unconfirmed {
+			g.basis = max(g.basis, line.basis)
 		}
-		code, comment, _ := strings.Cut(lines[at.Line-1], "#")
-		if b := basisOf(comment); b != unconfirmed {
-			g.basis = max(g.basis, b)
-		}
-		for _, word := range wordsIn(code) {
-			if b := e.params[word]; b != checked && !slices.Contains(g.params, word) {
+		for _, name := range line.names {
+			if b := e.params[name]; b != checked && !slices.Contains(g.params, name) {
 				g.basis = max(g.basis, b)
-				g.params = append(g.params, word)
+				g.params = append(g.params, name)
 			}
 		}
 	}

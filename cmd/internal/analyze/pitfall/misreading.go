@@ -3,11 +3,14 @@ package pitfall
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/written"
+	"nines/dsl"
+	"nines/dsl/syntax"
 	"nines/model"
 )
 
@@ -32,10 +35,23 @@ const (
 // A Subject is a model to check, with what is already known about it.
 type Subject struct {
 	System  *model.System
-	Texts   map[string][]byte // the source of each file by its name
+	Source  *dsl.Source       // nil if the model is not in the nines language
+	Texts   map[string][]byte // the text of each file by its name
 	Results []model.Result    // results that need not be calculated again; may be nil
 	Seed    uint64
 	Limits  answer.Limits // for Readings, which reuses the intermediate results in their cache
+}
+
+// files yields the name and the statements of each file of the model.
+func (s Subject) files(yield func(string, []syntax.Statement) bool) {
+	if s.Source == nil {
+		return
+	}
+	for _, file := range slices.Sorted(maps.Keys(s.Texts)) {
+		if statements := s.Source.Statements(file); statements != nil && !yield(file, statements) {
+			return
+		}
+	}
 }
 
 // Misreadings returns the notes on surprising results that do not fit the table of package reading, because no edit
@@ -85,6 +101,7 @@ type misreadingCheck struct {
 	engines      answer.Engines
 	topTargets   []topTarget
 	writtenCache map[string]model.Value // the unavailability as written, by target; the zero Value if it is unknown
+	nodes        []syntax.Node          // of all files; nil until mentions needs them
 	comparisons  int                    // counts toward maxComparisons
 }
 
@@ -243,10 +260,14 @@ func editModes(p *model.Part, edit func(*model.Mode)) {
 	p.Automaton = model.NewAutomaton(p.Modes)
 }
 
-// withoutComment returns a line of a model up to its comment.
-func withoutComment(line string) string {
-	code, _, _ := strings.Cut(line, "#")
-	return code
+// mentions reports whether any file of the model has a node that matches.
+func (c *misreadingCheck) mentions(matches func(syntax.Node) bool) bool {
+	if c.nodes == nil {
+		for _, statements := range c.files {
+			c.nodes = append(c.nodes, written.All[syntax.Node](statements...)...)
+		}
+	}
+	return slices.ContainsFunc(c.nodes, matches)
 }
 
 // affects reports whether t depends on any of parts.

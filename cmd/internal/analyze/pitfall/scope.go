@@ -4,10 +4,18 @@ import (
 	"fmt"
 
 	"nines/cmd/internal/words/quantity"
+	"nines/dsl/syntax"
 	"nines/model"
 )
 
 // This file finds clauses and measures that cover more, or less, than their author probably expects.
+
+// statesUpAt reports whether n is an `up at` clause, or a system with that option.
+func statesUpAt(n syntax.Node) bool {
+	_, isClause := n.(*syntax.UpAt)
+	system, isSystem := n.(*syntax.System)
+	return isClause || isSystem && system.UpAt != nil
+}
 
 // partialOutagesNote returns a note for a limit on the number of outages that is missed only because partial outages
 // count. The note suggests `up at 50%`, with which a service is up as long as half of its requests succeed.
@@ -19,7 +27,7 @@ func (c *misreadingCheck) partialOutagesNote() *model.Diagnostic {
 	for _, q := range c.System.Requirements {
 		t := c.System.Targets[q.Target]
 		isUpperLimit := q.Measure == model.Outages && !q.AtLeast
-		if !isUpperLimit || c.mentions("up at") {
+		if !isUpperLimit || c.mentions(statesUpAt) {
 			continue
 		}
 		limit := q.Bound.P // outages per year

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/words/quantity"
+	"nines/dsl/syntax"
 	"nines/model"
 	"nines/model/dist"
 )
@@ -26,12 +26,9 @@ func plainTimeSentence(clause, decides string) string {
 // ones. The note is about the first top-level service or system that shows this. A service is skipped if it is large,
 // or if a rough estimate shows little effect. The result is nil if the model names the exponential distribution.
 func (c *misreadingCheck) fixedTimesNote() *model.Diagnostic {
-	if c.choosesExponential() {
-		return nil
-	}
 	for _, t := range slices.Concat(c.topTargets, c.lateRecoveries()) {
 		effect := c.largestShapeEffect(t)
-		if effect.size == 0 {
+		if effect.size == 0 || c.choosesExponential() {
 			continue
 		}
 		written, known := c.unavailabilityAsWritten(t.Target)
@@ -74,18 +71,11 @@ func (c *misreadingCheck) lateRecoveries() []topTarget {
 
 // choosesExponential reports whether the model names the exponential distribution, so that its author knows the
 // default.
-func (c *misreadingCheck) choosesExponential() bool { return c.mentions("exponential(") }
-
-// mentions reports whether any file of the model contains words outside a comment.
-func (c *misreadingCheck) mentions(words string) bool {
-	for _, text := range c.Texts {
-		for line := range strings.Lines(string(text)) {
-			if strings.Contains(withoutComment(line), words) {
-				return true
-			}
-		}
-	}
-	return false
+func (c *misreadingCheck) choosesExponential() bool {
+	return c.mentions(func(n syntax.Node) bool {
+		law, ok := n.(*syntax.Law)
+		return ok && law.Name.Text == "exponential"
+	})
 }
 
 // A shapeEffect is a rough estimate of how much the unavailability changes when one exponential time becomes fixed. It

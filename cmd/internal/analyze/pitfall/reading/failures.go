@@ -23,7 +23,7 @@ func (f *finder) trailingShift() {
 		}
 		var edits []model.Edit
 		for _, c := range failures[:first] {
-			if c.Repair != nil && c.Mode != "restart" && !f.says(c, "hangs") {
+			if c.Repair != nil && c.Mode != "restart" && c.Mode != syntax.Hang {
 				edits = append(edits, after(c, " "+f.typed(last.Shift)))
 			}
 		}

@@ -3,11 +3,10 @@ package reading
 import (
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/written"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -36,6 +35,7 @@ func (f *finder) crewHours() {
 // deploysAfterHours finds deploys that mostly fall outside the service hours. A rate that is written as a product has
 // probably been adjusted already.
 func (f *finder) deploysAfterHours() {
+	isProduct := func(b *syntax.Binary) bool { return b.Op == "*" }
 	for _, t := range f.sys.Targets {
 		if t.Hours == nil || t.Over > 0 || t.Hours.Share() > 1/differsMuch.Factor {
 			continue
@@ -46,7 +46,7 @@ func (f *finder) deploysAfterHours() {
 		var edits []model.Edit
 		for _, c := range everywhere[*syntax.Deploys](f) {
 			harms := func(d model.Deploys) bool { return isBelow[d.Service] && contains(c, d.Pos) }
-			if slices.ContainsFunc(f.sys.Deploys, harms) && !strings.Contains(f.typed(c), "*") {
+			if slices.ContainsFunc(f.sys.Deploys, harms) && !slices.ContainsFunc(written.All[*syntax.Binary](c), isProduct) {
 				found = append(found, c)
 				edits = append(edits, replace(c.Rate, syntax.Written(c.Rate)+factor))
 			}
@@ -61,14 +61,17 @@ func (f *finder) deploysAfterHours() {
 	}
 }
 
-// inDays matches a plain time such as "2d" or "1 week".
-var inDays = regexp.MustCompile(`^[\d.]+ ?(d|w|days?|weeks?)$`)
+// isInDays reports whether t is a plain time such as "2d" or "1 week".
+func isInDays(t syntax.Time) bool {
+	n, ok := t.(*syntax.Number)
+	return ok && len(n.Terms()) == 1 && slices.Contains([]string{"d", "w"}, n.Terms()[0].Unit)
+}
 
 // workingDays finds `repair 1d during ...`, which means 24 working hours.
 func (f *finder) workingDays() {
 	const longestWorkingDay = 16 * 3600
 	for s, c := range clauses[*syntax.Fails](f) {
-		if c.Repair == nil || !inDays.MatchString(syntax.Written(c.Repair)) {
+		if !isInDays(c.Repair) {
 			continue
 		}
 		m, _ := f.modeOf(c)

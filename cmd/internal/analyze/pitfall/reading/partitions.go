@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/words/written"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -13,7 +14,7 @@ import (
 func (f *finder) partitionedCall() {
 	for s, call := range clauses[*syntax.Calls](f) {
 		ref, isName := call.X.(*syntax.Ref)
-		if !isName || call.Over == nil || f.says(s, "reaches") {
+		if !isName || call.Over == nil || written.All[*syntax.Reaches](s) != nil {
 			continue
 		}
 		from, to := placeOf(s), placeOf(f.declaration(ref))
@@ -41,7 +42,7 @@ func (f *finder) partitionedQuorum() {
 		for _, t := range f.sys.Targets {
 			s := f.declaredAt[t.Pos]
 			places, isCaller := f.placesOfCaller(t.Node, i, network)
-			if s == nil || t.Kind != "service" || !isCaller || len(places) == 0 || f.says(s, "reaches") {
+			if s == nil || t.Kind != "service" || !isCaller || len(places) == 0 || written.All[*syntax.Reaches](s) != nil {
 				continue
 			}
 			var branches []string

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/written"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -145,10 +146,13 @@ func (f *finder) spreadCopies() {
 			}
 			name, outer := lastName(ref), syntax.Written(copies.Place)
 			original, domain := f.declaration(ref), f.declaration(copies.Place)
-			if original == nil || domain == nil || !strings.Contains(f.typed(original), " "+outer+".") {
+			if original == nil || domain == nil {
 				return
 			}
-			moved := strings.ReplaceAll(f.typed(original), " "+outer+".", " ")
+			moved := f.movedInto(copies.Place, original)
+			if moved == f.typed(original) {
+				return
+			}
 			nested := outer + "." + name
 			written := syntax.Span{Pos: ref.Pos, EndPos: copies.EndPos}
 			f.add(copies, replace(original, ""), f.extend(domain, "\n"+moved), replace(written, nested)).
@@ -158,6 +162,22 @@ func (f *finder) spreadCopies() {
 				confirm("")
 		})
 	}
+}
+
+// movedInto returns the text that s would have inside a domain, where its references to that domain's contents are shorter.
+func (f *finder) movedInto(domain *syntax.Ref, s syntax.Statement) string {
+	refs := written.All[*syntax.Ref](s)
+	slices.SortFunc(refs, func(a, b *syntax.Ref) int { return a.Pos.Offset - b.Pos.Offset })
+	depth := len(domain.Path)
+	text := ""
+	rest := s.Extent()
+	for _, ref := range refs {
+		if len(ref.Path) > depth && syntax.Written(&syntax.Ref{Path: ref.Path[:depth]}) == syntax.Written(domain) {
+			text += f.typed(keywordOf(rest, ref))
+			rest.Pos = ref.Path[depth].Pos
+		}
+	}
+	return text + f.typed(rest)
 }
 
 // separateCommonCauses finds a `common cause` in a component whose replicas belong to several services that back each
