@@ -61,11 +61,12 @@ func (s statements) around(p model.Pos) *dsl.Declaration {
 	return nil
 }
 
-// wordsOf returns the keywords and names in one of s.all.
-func (s statements) wordsOf(d *dsl.Declaration) []string {
-	node := s.trees[d.Pos]
-	code, _ := written.Split(s.Texts[d.Pos.File][:node.Extent().EndPos.Offset], []syntax.Statement{node})
-	return written.Words(code[node.Extent().Pos.Offset:])
+// hasKeyword reports whether a statement has a word outside its titles and labels.
+func hasKeyword(d *dsl.Declaration, word string) bool {
+	text := []byte(d.Text)
+	file, _ := syntax.Parse("", text)
+	code, _ := written.Split(text, file.Statements)
+	return slices.Contains(written.Words(code), word)
 }
 
 // behind returns the statements that declare t and its components, and those that they refer to.
@@ -133,7 +134,7 @@ func (s statements) newlyIdle(before statements) []idleClause {
 	limitsLatency := slices.ContainsFunc(before.System.Requirements, func(q model.Requirement) bool { return q.Latency != nil })
 	return slices.DeleteFunc(s.idle(), func(c idleClause) bool {
 		existed := slices.ContainsFunc(before.all, func(d *dsl.Declaration) bool {
-			return d.Name == c.statement.Name && slices.Contains(before.wordsOf(d), c.keyword)
+			return d.Name == c.statement.Name && hasKeyword(d, c.keyword)
 		})
 		wasIdle := slices.ContainsFunc(known, func(old idleClause) bool {
 			isUnused := old.keyword == old.statement.Kind
