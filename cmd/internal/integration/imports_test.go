@@ -113,7 +113,8 @@ var mayImport = map[string][]string{
 	// The layers of cmd/internal, from the bottom up.
 	"cmd/internal/words/...": {"model", "cmd/internal/words/..."},
 
-	"cmd/internal/words/typed": {"model/encoding/textfile"},
+	"cmd/internal/words/typed":   {"model/encoding/textfile"},
+	"cmd/internal/words/written": {"dsl/syntax"},
 
 	"cmd/internal/judge": {"model", "model/dist", "cmd/internal/words/..."},
 
@@ -142,7 +143,7 @@ var mayImport = map[string][]string{
 	"cmd/internal/analyze/improve":     {"model", "cmd/internal/analyze/answer", "cmd/internal/judge", "cmd/internal/words/..."},
 	"cmd/internal/analyze/gate":        {"model", "cmd/internal/judge", "cmd/internal/words/..."},
 	"cmd/internal/analyze/latency":     {"model", "model/dist"},
-	"cmd/internal/analyze/pitfall":     {"dsl", "model", "model/dist", "cmd/internal/analyze/answer", "cmd/internal/analyze/pitfall/reading", "cmd/internal/words/..."},
+	"cmd/internal/analyze/pitfall":     {"dsl", "dsl/syntax", "model", "model/dist", "cmd/internal/analyze/answer", "cmd/internal/analyze/pitfall/reading", "cmd/internal/words/..."},
 	"cmd/internal/analyze/replay":      {"dsl/syntax", "model", "model/dist", "model/history", "cmd/internal/words/..."},
 	"cmd/internal/analyze/uncertainty": {"model"},
 
