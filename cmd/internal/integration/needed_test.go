@@ -234,9 +234,13 @@ func TestOutagesAreSplitAmongNeededFailures(t *testing.T) {
 func TestSplitOfGroups(t *testing.T) {
 	const pair = "component a { fails every 10d repair 1d }\ncomponent b { fails every 100d repair 1h }\n"
 	const limit = "\nrequire s.outages <= 0.0001/y"
+	const slow = "standby g { a, b  switch 10s  returns }\nsystem s = g"
 	for text, ofB := range map[string]float64{
-		pair + "system s = a or b" + limit:                0.5,
-		pair + "standby g { a, b }\nsystem s = g" + limit: 0.5,
+		pair + slow + limit + " counting outages over 10m":                                                                                0.5,
+		pair + "service s { needs a else b covers 80%  up at 80% }" + limit:                                                               0.5,
+		pair + "component c { fails every 90y repair 1h }\nstandby g { c, b  switch 1m  returns }\nservice s { needs g, a or b }" + limit: 0.49,
+		pair + "system s = a or b" + limit:                                                                                                0.5,
+		pair + "standby g { a, b }\nsystem s = g" + limit:                                                                                 0.5,
 		pair + "component c { fails every 10d repair 1d }\nsystem s = any of (series(a, c), b)\ncrew ops x 1 { repairs a, b, c }" + limit: 0.5,
 		"component a { fails every 50y }\ncomponent b { unavailability 1% }\nsystem s = a or b\nrequire s.reliability >= 99.999%":         0.5,
 	} {

@@ -56,20 +56,18 @@ func (p *presence) neededFailures(row int32, before []int32, starters []portion)
 	return normalized(needed)
 }
 
-// markSlowGroup sets slowGroup in the events of a standby or quorum and of its members, if its failover takes time.
+// markSlowGroup sets slowGroup in the events of a standby and of the members that can be active while nothing is wrong.
 func (p *Program) markSlowGroup(events []BasicEvent, node int) {
 	n := &p.Sys.Nodes[node]
-	delays := []dist.Law{n.Elect}
-	if n.Waiting != nil {
-		delays = append(delays, n.Waiting.Detect, n.Waiting.Switch)
-	}
-	if !slices.ContainsFunc(delays, func(d dist.Law) bool { return d != nil && d.Mean() > 0 }) {
+	takesTime := func(d dist.Law) bool { return d != nil && d.Mean() > 0 }
+	if n.Waiting == nil || !takesTime(n.Waiting.Detect) && !takesTime(n.Waiting.Switch) || p.Sys.Targets[0].Over > 0 {
 		return
 	}
 	subject := int32(p.nodeSubject(node))
 	events[subject].slowGroup = subject
-	for _, child := range n.Children {
-		if member := &p.Sys.Nodes[child]; member.Kind == model.Leaf {
+	for i, child := range n.Children {
+		isSpare := n.Waiting.Returns && i >= max(1, n.K)
+		if member := &p.Sys.Nodes[child]; member.Kind == model.Leaf && !isSpare {
 			events[member.Part].slowGroup = subject
 		}
 	}
