@@ -2,6 +2,7 @@ package engine
 
 import (
 	"math"
+	"slices"
 	"sort"
 
 	"nines/model"
@@ -17,6 +18,7 @@ type line struct {
 	Incident  bool    // the event is part of an incident; see MarkIncidents
 	What      string
 	Effects   []effect
+	Target    *model.Target // set if the event is about a target as a whole, whose node is the Subject
 }
 
 // Values of line.recovered. For episodes, see MarkIncidents.
@@ -39,14 +41,23 @@ var MaxLines = 1 << 21
 // story then has more than MaxLines lines.
 func (log *EventLog) narrate(subject int, recovered bool, what string) {
 	log.Lines = append(log.Lines, line{Subject: int32(subject), recovered: recovered, What: what})
+	if subject < len(log.P.Parts) {
+		log.failed = slices.DeleteFunc(log.failed, func(part int) bool { return part == subject })
+		if !recovered {
+			log.failed = append(log.failed, subject)
+		}
+	}
 	if len(log.Lines) > MaxLines {
 		log.Overflow()
 	}
 }
 
 // addEffect attaches e to a line of the current moment. It prefers the first line about subject, and otherwise takes
-// the last line. It does nothing if the current moment has no lines.
+// the last line. If the current moment has no lines, it adds one.
 func (log *EventLog) addEffect(subject int32, e effect) {
+	if log.stamped == len(log.Lines) {
+		log.narrateUntold(subject, e.TargetIndex)
+	}
 	current := log.Lines[log.stamped:] // the lines of earlier moments have been stamped with their time
 	for i := range current {
 		isLast := i == len(current)-1
@@ -55,6 +66,24 @@ func (log *EventLog) addEffect(subject int32, e effect) {
 			return
 		}
 	}
+}
+
+// narrateUntold adds a line for an event that affects a target, but has no words of its own. If no subject has changed,
+// the load has. The line is then about the dependency that has failed last, or else about the target.
+func (log *EventLog) narrateUntold(subject, target int32) {
+	if subject != model.None {
+		log.narrate(int(subject), int(subject) >= len(log.P.Parts), "changes its state")
+		return
+	}
+	for _, part := range slices.Backward(log.failed) {
+		if log.dependsOn[target][part] {
+			log.narrate(part, continuesEpisode, "has not recovered when the load changes")
+			return
+		}
+	}
+	t := &log.P.Sys.Targets[target]
+	log.narrate(log.P.nodeSubject(t.Node), endsEpisode, "has a change of load")
+	log.Lines[len(log.Lines)-1].Target = t
 }
 
 // An Interval is a span of time, in seconds since the start of a run.

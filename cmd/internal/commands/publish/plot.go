@@ -26,6 +26,7 @@ type plotFlags struct {
 	importance flagtype.Choice // the measure for `--kind importance`
 	simulate   bool            // simulate the curves over time, even if they can be calculated
 	hasWindow  bool            // --window is given
+	hasRuns    bool            // --runs is given
 }
 
 // PlotCommand defines `nines plot`.
@@ -50,6 +51,9 @@ summarizes, unless you select another with --system.
 
 Curves over time end at --mission, and are simulated if they cannot be
 calculated. The band around a simulated curve is its 95 % confidence interval.
+
+The year is the median by downtime of up to 101 simulated years, or of --runs.
+nines simulate --story typical --mission 360d prints its timeline.
 
 With --size, the chart fills the picture and its text grows to match. If there
 is no room for all rows, the chart shows the worst ones and counts the rest.
@@ -77,6 +81,7 @@ output if that is a pipe or a file.`,
 	c.RunE = func(c *cobra.Command, files []string) error {
 		f.SetDefaultName(c, files[0], cmp.Or(f.kind.Value, "nines")) // sets the default file name, such as shop-nines.svg
 		f.hasWindow = flags.Changed("window")
+		f.hasRuns = flags.Changed("runs")
 		return plot(p, files, f)
 	}
 	p.AllowDefaultModel(c, cli.DefaultModel{})
@@ -103,6 +108,7 @@ func plot(p *cli.Program, files []string, f *plotFlags) error {
 		Runs:       f.runs,
 		Window:     f.window.Seconds,
 		HasWindow:  f.hasWindow,
+		HasRuns:    f.hasRuns,
 	}
 	opts.Limits = f.Limits
 	opts.Seed = f.seed

@@ -47,7 +47,7 @@ report exits with 0 even if a requirement is missed. Use nines check in CI.`,
 	}
 	f.ModelFlags.Bind(c)
 	f.flags = c.Flags()
-	f.flags.BoolVar(&f.simulate, "simulate", false, "add simulated distributions of downtime and outage length")
+	f.flags.BoolVar(&f.simulate, "simulate", false, "add a typical year, and simulated distributions of downtime and outage length")
 	f.sampleFlags.bind(c)
 	f.LimitFlags.Bind(c)
 	f.BindFile(c)

@@ -51,7 +51,7 @@ func newSimulateFlags(c *cobra.Command) *simulateFlags {
 		flags:        c.Flags(),
 		confidence:   flagtype.Share{Prob: model.ProbOf(0.95), Text: "95%"},
 		method:       flagtype.NewChoice(analyze.SimulationMethods()...),
-		story:        flagtype.Choice{Options: []string{storyFirst, storyWorst}},
+		story:        flagtype.Choice{Options: []string{storyFirst, storyTypical, storyWorst}},
 		progressMode: flagtype.NewChoice(cli.ProgressAuto, cli.ProgressJSON, cli.ProgressNone),
 	}
 	f.ModelFlags.Bind(c)
@@ -66,7 +66,7 @@ func newSimulateFlags(c *cobra.Command) *simulateFlags {
 	flags.Var(&f.confidence, "confidence", "confidence level `P` of the intervals")
 	flags.Uint64Var(&f.seed, "seed", 1, "seed `N` for the random numbers")
 	flags.IntVar(&f.workers, "workers", 0, "use `N` cores, which does not change the result (default all)")
-	flags.Var(&f.story, "story", "print the timeline of one `RUN` instead: first, or the worst of --runs")
+	flags.Var(&f.story, "story", "print the timeline of one `RUN` instead: first, or the typical (median) or worst of --runs")
 	flags.Lookup("story").NoOptDefVal = storyFirst // the meaning of --story without a value
 	flags.StringVar(&f.trace, "trace", "", "write every event of that run to `FILE` as CSV")
 	flags.Func("shard",
@@ -148,8 +148,8 @@ func Command(p *cli.Program) *cobra.Command {
 		Long: `simulate is a Monte Carlo simulation: it runs the model many times with random
 failures and repairs. The header gives the accuracy, and --all shows each
 confidence interval. Use it to cross-check eval, to see how often a month would
-exhaust its error budget (--window), or to read the timeline of a bad year
-(--story).`,
+exhaust its error budget (--window), or to read the timeline of a typical or a
+bad year (--story).`,
 		Example: `  nines simulate shop.nines --until 1%
   nines simulate shop.nines --runs 10000 --seed 7 --format json
   nines simulate shop.nines --window 30d

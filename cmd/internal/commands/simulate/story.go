@@ -5,12 +5,14 @@ import (
 
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/output/report/events"
+	"nines/model"
 )
 
 // The values of --story.
 const (
-	storyFirst = "first"
-	storyWorst = "worst"
+	storyFirst   = "first"
+	storyTypical = "typical"
+	storyWorst   = "worst"
 )
 
 // JoinStoryValue returns a copy of args in which "--story worst" has become "--story=worst". The value of that flag is
@@ -22,7 +24,7 @@ func JoinStoryValue(args []string) []string {
 	for _, arg := range args {
 		last := len(joined) - 1
 		followsStoryFlag := last >= 0 && joined[last] == "--story"
-		if followsStoryFlag && (arg == storyFirst || arg == storyWorst) {
+		if followsStoryFlag && (arg == storyFirst || arg == storyTypical || arg == storyWorst) {
 			joined[last] += "=" + arg
 		} else {
 			joined = append(joined, arg)
@@ -34,21 +36,32 @@ func JoinStoryValue(args []string) []string {
 // defaultStoryRuns is the number of runs from which `--story worst` chooses without --runs.
 const defaultStoryRuns = 1000
 
-// writeTimeline writes the events of one run: as CSV to the file of --trace, and to the output if --story is set. The
-// run is the first one or, with `--story worst`, the worst of --runs runs (defaultStoryRuns without that flag).
-func (s *simulation) writeTimeline() error {
+// chosenRun simulates the run that --story names, or else the first one.
+func (s *simulation) chosenRun() (*model.Story, error) {
 	opts := s.options(s.analyzer.System)
-	// Story returns the worst of opts.Runs runs. To get the first run, simulate only one.
-	if s.story.Value == storyWorst {
+	switch s.story.Value {
+	case storyTypical:
+		service, err := s.analyzer.OnlyLead(s.Ctx, "`--story typical`")
+		if err != nil {
+			return nil, err
+		}
+		return s.analyzer.TypicalRun(s.Ctx, service, opts)
+	case storyWorst:
 		opts.Runs = cmp.Or(opts.Runs, defaultStoryRuns)
-	} else {
+	default:
 		opts.Runs = 1
 	}
-	story, err := s.analyzer.WorstRun(s.Ctx, opts)
+	return s.analyzer.WorstRun(s.Ctx, opts)
+}
+
+// writeTimeline writes the events of one run: as CSV to the file of --trace, and to the output if --story is set.
+func (s *simulation) writeTimeline() error {
+	story, err := s.chosenRun()
 	if err != nil {
 		return err
 	}
 	r := events.NewStory(s.analyzer.Name(), s.analyzer.System.Title, s.seed, story)
+	r.Typical = s.story.Value == storyTypical
 	if s.trace != "" {
 		if err := s.PublishAll([]cli.Output{{Format: "csv", File: s.trace}}, r); err != nil {
 			return err

@@ -48,6 +48,7 @@ var PlotKinds = []PlotKind{
 	{"ranges", "effect of uncertain inputs (params with a range)", (*plot).drawRanges},
 	{costKind, "monthly cost of each scenario, including downtime", (*plot).drawCost},
 	{downtimeKind, "downtime per --window, against the error budget (simulated)", (*plot).drawDistribution},
+	{"year", "a typical year, day by day, as on a status page (simulated)", (*plot).drawYear},
 	{outagesKind, "how long outages last (simulated)", (*plot).drawDistribution},
 }
 
@@ -75,6 +76,7 @@ type PlotOptions struct {
 	Runs       int     // the least number of runs of a simulation
 	Window     float64 // the length in seconds of the windows in which downtime is counted
 	HasWindow  bool    // the user has chosen Window
+	HasRuns    bool    // the user has chosen Runs
 
 	coarse bool // curves need only a few points
 }

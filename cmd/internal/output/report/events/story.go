@@ -22,7 +22,8 @@ type (
 		Model      string      `json:"model"`                    // title of the model
 		Seed       uint64      `json:"seed"`                     // the random seed
 		Run        int         `json:"run" schema:"number"`      // the number of the run that is shown, counting from 1
-		Runs       int         `json:"runs" schema:"number"`     // the number of runs that were simulated; the one shown is the worst of them
+		Runs       int         `json:"runs" schema:"number"`     // the number of runs that were simulated; the one shown is the worst of them, unless it is typical
+		Typical    bool        `json:"typical,omitempty"`        // true if the run has the median downtime
 		Length     float64     `json:"length" schema:"positive"` // the simulated time that the run covers, in seconds
 		Results    []storySum  `json:"results"`                  // the totals of the run for each service or system
 		Happenings []happening `json:"happenings"`               // the events of the run, in order of time
@@ -107,7 +108,11 @@ func newEffect(e model.Effect) effect {
 func (r *Story) headerPhrases() []string {
 	words := []string{report.FileName(r.File), quantity.Period(r.Length) + " from a fresh start"}
 	if r.Runs > 1 {
-		words = append(words, fmt.Sprintf("run %d, the worst of %d", r.Run, r.Runs))
+		rank := "worst"
+		if r.Typical {
+			rank = "median"
+		}
+		words = append(words, fmt.Sprintf("run %d, the %s of %d", r.Run, rank, r.Runs))
 	}
 	return append(words, fmt.Sprintf("seed %d", r.Seed))
 }

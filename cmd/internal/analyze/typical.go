@@ -1,0 +1,122 @@
+package analyze
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+	"nines/montecarlo"
+)
+
+// This file chooses the median of several simulated runs. Each is the first run of its own seed, so it can be simulated
+// again, and only its downtime has to be kept.
+
+// Unless the user chooses the number of runs, they get typicalEvents events in all, within these limits. Of 101 runs,
+// the median lies between the 40th and the 60th percentile with a probability of 95 %.
+const (
+	minTypicalRuns = 21
+	maxTypicalRuns = 101
+	typicalEvents  = 500_000
+)
+
+// seedStride separates the seeds of the runs, so that neighboring seeds of the user share none. It is 2^64 divided by
+// the golden ratio.
+const seedStride = 0x9e3779b97f4a7c15
+
+// A medianRun is the run with the median downtime.
+type medianRun struct {
+	*model.Story
+	opts      SimulateOptions // simulate it again
+	downtimes []float64       // of all runs, in ascending order
+}
+
+// TypicalRun simulates a service opts.Runs times, or as often as it can afford if that is 0. It returns the timeline of
+// the run with the median downtime.
+func (a *Analyzer) TypicalRun(ctx context.Context, service string, opts SimulateOptions) (*model.Story, error) {
+	median, err := a.medianRun(ctx, service, opts)
+	return median.Story, err
+}
+
+func (a *Analyzer) medianRun(ctx context.Context, service string, asked SimulateOptions) (medianRun, error) {
+	a.Progress().Begin("simulating")
+	optionsOf := func(run int) SimulateOptions {
+		return SimulateOptions{
+			Targets: []string{a.asInSLO(service)},
+			At:      asked.At,
+			Seed:    asked.Seed + uint64(run)*seedStride,
+			Runs:    min(asked.Runs, 1), // Tell refuses a negative number
+		}
+	}
+	var downtimes []float64
+	runs := asked.Runs
+	for run := 0; run < max(runs, 1); run++ {
+		story, err := montecarlo.Tell(ctx, a.System, optionsOf(run))
+		if err != nil {
+			return medianRun{}, err
+		}
+		downtimes = append(downtimes, story.Sums[0].Downtime)
+		if runs == 0 {
+			affordable := typicalEvents / max(1, len(story.Happenings))
+			runs = min(max(affordable, minTypicalRuns), maxTypicalRuns) | 1 // an odd number has a middle
+		}
+	}
+	order := lists.Indexes(runs)
+	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(downtimes[i], downtimes[j]) })
+	middle := order[runs/2]
+	story, err := montecarlo.Tell(ctx, a.System, optionsOf(middle))
+	if err != nil {
+		return medianRun{}, err
+	}
+	story.Run = middle
+	story.Runs = runs
+	slices.Sort(downtimes)
+	return medianRun{Story: story, opts: optionsOf(middle), downtimes: downtimes}, nil
+}
+
+// asInSLO returns the target that counts the downtime of a service as its SLO does. That is the service itself, unless
+// all its SLOs count only long outages.
+func (a *Analyzer) asInSLO(service string) string {
+	view := ""
+	for _, q := range a.System.Requirements {
+		switch t := a.System.Targets[q.Target]; {
+		case !summary.IsSLO(a.System, &q):
+		case t.Name == service:
+			return service
+		case t.Over > 0 && summary.ViewOf(a.System, t) == service:
+			view = cmp.Or(view, t.Name)
+		}
+	}
+	return cmp.Or(view, service)
+}
+
+// TypicalYear divides the TypicalRun of twelve months into months and days.
+func (a *Analyzer) TypicalYear(ctx context.Context, service string, runs int) (*summary.Year, error) {
+	median, err := a.medianRun(ctx, service, SimulateOptions{At: summary.YearLength, Runs: runs, Seed: a.Seed})
+	if err != nil {
+		return nil, err
+	}
+	sum := median.Sums[0]
+	c := newCalendar(sum.Target, median.Happenings)
+	median.Story = nil // frees its events for those of the next run
+
+	// A timeline leaves out random errors, whose rate can change with every failure. But the totals of a run have them,
+	// and a shorter run with the same seed is the beginning of the longer one.
+	if c.lacksErrors(sum.Downtime) {
+		for month := range summary.YearMonths {
+			median.opts.At = float64(month+1) * summary.UsualWindow
+			beginning, err := montecarlo.Tell(ctx, a.System, median.opts)
+			if err != nil {
+				return nil, err
+			}
+			c.months[month].errors = c.errorsIn(month, beginning.Sums[0].Downtime)
+		}
+	}
+	year := &summary.Year{Target: sum.Target, Downtime: sum.Downtime, Downtimes: median.downtimes}
+	for i := range year.Months {
+		year.Months[i] = c.months[i].inSeconds()
+	}
+	return year, nil
+}
