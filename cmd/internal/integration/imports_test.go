@@ -245,6 +245,7 @@ var engineCallers = map[string][]string{
 	"cmd/internal/analyze/answer":      {"model/analytic", "montecarlo"},
 	"cmd/internal/analyze/replay":      {"montecarlo"},
 	"cmd/internal/analyze/simulate.go": {"montecarlo"},
+	"cmd/internal/analyze/typical.go":  {"montecarlo"},
 	"cmd/internal/analyze/verify.go":   {"montecarlo"},
 }
 

@@ -236,8 +236,8 @@ func missedWindows(t *testing.T) float64 {
 	if err := json.Unmarshal([]byte(text), &report); err != nil {
 		t.Fatalf("%v\n%s", err, stderr)
 	}
-	last := report.Results[len(report.Results)-1] // the one that counts only long outages, if there is one
-	for _, l := range last.Distributions.Windows[0].Limits {
+	judged := report.Results[len(report.Results)-2] // The result for the requirement itself follows it.
+	for _, l := range judged.Distributions.Windows[0].Limits {
 		if l.Availability == 0.995 {
 			return l.Exhausted.Value
 		}
