@@ -52,7 +52,8 @@ interval if it is simulated. Use --plot to draw the first measure as a chart.
 If a service has requirements, the table shows which values meet them all.
 If the values change the running cost, it also marks the cheapest of those.
 Without --measure, it adds any required MTTF, outage count or reliability,
-and shows the reliability of a service that is never repaired.`,
+and leads with the durability of a store, or the reliability of a service that
+is never repaired.`,
 		Example: `  nines sweep shop.nines --vary pods=1..8
   nines sweep shop.nines --vary detect=1s..5m:log:20 --plot detect.svg
   nines sweep shop.nines --vary pods=2..6 --measure downtime,mttf

@@ -159,11 +159,30 @@ func (p *plot) draw(ctx context.Context) (chart.Picture, error) {
 	if err == nil {
 		err = p.addStories(ctx)
 	}
+	if err == nil {
+		picture, err = p.leadWithDurability(ctx, picture)
+	}
 	if err != nil {
 		return nil, err
 	}
 	picture.SetVerdicts(plots.Alert(p.designs(), topics[p.Kind]...), plots.Doubt(p.designs()))
 	return picture, nil
+}
+
+// leadWithDurability adds the durability of a store to the default charts of its downtime.
+func (p *plot) leadWithDurability(ctx context.Context, picture chart.Picture) (chart.Picture, error) {
+	g, isTable := picture.(*chart.Table)
+	if !isTable || len(p.variants) > 1 || p.Kind != budgetKind && p.Kind != ninesKind || p.variants[0].Focused != nil {
+		return picture, nil
+	}
+	v := p.variants[0]
+	half, cancel := analyze.HalfTime(ctx)
+	defer cancel()
+	store, err := v.analysis.Durability(half, v.Results, v.Story.Lead)
+	if store == nil {
+		return picture, err
+	}
+	return plots.LedByDurability(g, v.Design, *store), nil
 }
 
 // addStories gives each variant its story.

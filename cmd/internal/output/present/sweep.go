@@ -141,19 +141,50 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *sweeps.Sweep, pa
 			return err
 		}
 	}
-	if isFixed || a.FaultTree || !summary.MayHaveFocus(a.System) {
+	if isFixed || a.FaultTree {
 		return nil
 	}
 	half, cancel := analyze.HalfTime(ctx)
 	defer cancel()
-	lifetimes, err := a.Lifetimes(half, points, q, s.Subjects.Lead)
-	if analyze.IsLimit(err) || analyze.IsLimit(half.Err()) {
-		lifetimes = nil // the requested measures stay
-	} else if err != nil {
-		return err
+	if summary.MayHaveFocus(a.System) {
+		lifetimes, err := a.Lifetimes(half, points, q, s.Subjects.Lead)
+		if analyze.IsLimit(err) || analyze.IsLimit(half.Err()) {
+			lifetimes = nil // the requested measures stay
+		} else if err != nil {
+			return err
+		}
+		s.ShowOutages(stories, lifetimes)
 	}
-	s.ShowOutages(stories, lifetimes)
-	return nil
+	durabilities := make([][]model.Result, len(points))
+	err = a.Parallel(half, len(points), func(ctx context.Context, i int) (err error) {
+		durabilities[i], err = durabilitiesOf(ctx, points[i], q, s.Subjects.Lead, shown)
+		return err
+	})
+	if analyze.IsLimit(err) || analyze.IsLimit(half.Err()) {
+		return nil // the requested measures stay
+	}
+	s.ShowDurability(durabilities)
+	return err
+}
+
+// durabilitiesOf returns the results of those of the services whose durability gets the headline, or nil if the lead is
+// not among them. a has the answer to q.
+func durabilitiesOf(
+	ctx context.Context, a *analyze.Analyzer, q analyze.Question, lead string, services []string,
+) (stores []model.Result, err error) {
+	found, err := a.Results(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range lists.Unique(append([]string{lead}, services...)) {
+		switch store, err := a.Durability(ctx, found.Results, name); {
+		case err != nil || store == nil && name == lead:
+			return nil, err
+		case store != nil:
+			stores = append(stores, *store)
+		}
+	}
+	return stores, nil
 }
 
 // compilePoint compiles the model for one point of a sweep. choice has the index of the value of each param.

@@ -27,10 +27,15 @@ func (s *Sweep) shownServices(measures ...model.Measure) (shown, unaffected []st
 	}
 	return s.Subjects.Swept(evaluated, func(name string) bool {
 		all := results[name]
-		verdicts := lists.UniqueBy(s.Points, func(p Point) model.Status { return p.verdictOn(name).Status })
 		differs := func(r report.Result) bool { return !sameValues(r.Measures, all[0].Measures, measures) }
-		return len(all) < len(s.Points) || len(verdicts) > 1 || slices.ContainsFunc(all, differs)
+		return len(all) < len(s.Points) || s.changesVerdictOf(name) || slices.ContainsFunc(all, differs)
 	})
+}
+
+// changesVerdictOf reports whether a service has different verdicts at different points.
+func (s *Sweep) changesVerdictOf(service string) bool {
+	first := s.Points[0].verdictOn(service).Status
+	return slices.ContainsFunc(s.Points, func(p Point) bool { return p.verdictOn(service).Status != first })
 }
 
 // servicesWith returns the services that have a value of m at some point.

@@ -37,8 +37,10 @@ type Sweep struct {
 	System   *model.System    `json:"-"` // as written; nil in a sweep that was read from JSON
 	Complete bool             `json:"-"` // --all or --system: the table and the chart keep every service
 
-	variesThreshold bool          // some requirement has another threshold than in System at some point
-	missedMeasure   model.Measure // a measure of data loss that misses its limit at some point, but has no column
+	variesThreshold  bool              // some requirement has another threshold than in System at some point
+	missedMeasure    model.Measure     // a measure of data loss that misses its limit at some point, but has no column
+	missesOtherLimit bool              // at some point, a requirement on another measure than data loss is missed
+	durabilities     [][]report.Result // by point; see ShowDurability
 }
 
 // A Varied is a param of a sweep, with its values.
@@ -93,6 +95,7 @@ func (s *Sweep) Add(story summary.Story, results []model.Result) {
 	point.setVerdicts(story)
 	for _, v := range story.Missed() {
 		m := v.Requirement.Measure
+		s.missesOtherLimit = s.missesOtherLimit || !m.OfData() && v.Requirement.Survives == nil
 		if (m.OfData() || m == model.RPO) && !s.Requests(m) {
 			s.missedMeasure = cmp.Or(s.missedMeasure, m)
 		}
@@ -242,7 +245,7 @@ func measureColumn(m model.Measure, results []report.Result) (head string, cells
 
 // Document returns the sweep's table with its header and notes.
 func (s *Sweep) Document(width int) *layout.Document {
-	s = s.asShown()
+	s = s.asShown().withDurability()
 	services, unaffected := s.shownServices(s.Measures...)
 	evaluated := len(lists.UniqueBy(s.pooled().Results, func(r report.Result) string { return r.Name }))
 	namesServices := evaluated > 1 || s.Lead != ""
