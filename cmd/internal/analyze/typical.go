@@ -14,11 +14,11 @@ import (
 // This file chooses the median of several simulated runs. Each is the first run of its own seed, so it can be simulated
 // again, and only its downtime has to be kept.
 
-// Unless the user chooses the number of runs, they get typicalEvents events in all, within these limits. Of 101 runs,
-// the median lies between the 40th and the 60th percentile with a probability of 95 %.
+// Unless the user chooses the number of runs, they get typicalEvents events in all, within these limits. Of 81 runs,
+// the median lies between the 39th and the 61st percentile with a probability of 95 %.
 const (
 	minTypicalRuns = 21
-	maxTypicalRuns = 101
+	maxTypicalRuns = 81
 	typicalEvents  = 500_000
 )
 

@@ -52,7 +52,7 @@ summarizes, unless you select another with --system.
 Curves over time end at --mission, and are simulated if they cannot be
 calculated. The band around a simulated curve is its 95 % confidence interval.
 
-The year is the median by downtime of up to 101 simulated years, or of --runs.
+The year is the median by downtime of up to 81 simulated years, or of --runs.
 nines simulate --story typical --mission 360d prints its timeline.
 
 With --size, the chart fills the picture and its text grows to match. If there
