@@ -47,7 +47,6 @@ func (a *Analyzer) medianRun(ctx context.Context, service string, asked Simulate
 			Targets: []string{a.asInSLO(service)},
 			At:      asked.At,
 			Seed:    asked.Seed + uint64(run)*seedStride,
-			Runs:    min(asked.Runs, 1), // Tell refuses a negative number
 		}
 	}
 	var downtimes []float64

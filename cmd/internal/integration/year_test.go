@@ -58,8 +58,7 @@ type failingSpan struct{ from, to, share float64 }
 // timeline runs the command in the footnote of the picture, and returns all spans of its year.
 func (y drawnYear) timeline(t *testing.T) []failingSpan {
 	t.Helper()
-	_, command, _ := strings.Cut(strings.Join(y, " "), "timeline: nines ")
-	command, _, _ = strings.Cut(command, " Month 1")
+	command := regexp.MustCompile(`simulate m\.nines( --\S+ \S+)*`).FindString(strings.Join(y, " "))
 	_, text, stderr := run(append(fields(command), "--format", "json")...)
 	var story struct {
 		Length     float64
