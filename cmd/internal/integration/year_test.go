@@ -186,6 +186,7 @@ func TestYearIsItsTimeline(t *testing.T) {
 
 // TestYearMissesAsWindows compares the missed months in the years of many seeds with `simulate --window 30d`.
 func TestYearMissesAsWindows(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const parts = "component app { fails every 10d repair 1h }\n"
 	const slo = "\nrequire shop.availability >= 99.5%"
 	models := []string{
@@ -193,8 +194,8 @@ func TestYearMissesAsWindows(t *testing.T) {
 		parts + "service shop { needs app }" + slo + " counting outages over 1h",
 		parts + "component spare { fails every 1y repair 1h errors 90% }\nservice shop { needs app else spare }" + slo,
 	}
-	years := modeltest.Cases(8, 60)
-	for _, text := range models[:modeltest.Cases(1, len(models))] {
+	const years = 60
+	for _, text := range models {
 		t.Chdir(t.TempDir())
 		writeTestFile(t, "m.nines", text)
 		missed := 0.0
