@@ -88,10 +88,10 @@ func pageLines(result *model.Result, detail quantity.Detail) []string {
 		return []string{"pages are not predicted, because alerts count short outages too"}
 	}
 	const monthsPerYear = 12
-	line := roughly(scaled(pages, 1.0/monthsPerYear), detail) + " pages per month"
+	line := roughly(scaled(pages, 1.0/monthsPerYear), detail) + " pages per month from burn-rate alerts"
 	if delay, known := result.Find(model.TimeToPage); known && quantity.Finite(delay.High) {
 		name, unit := quantity.TimeUnit(delay.Value)
-		line += ", after " + roughly(scaled(delay, 1/unit), detail) + " " + name + " on average"
+		line += ", on average " + roughly(scaled(delay, 1/unit), detail) + " " + name + " into an incident"
 	}
 	lines := []string{line}
 	switch unpaged, known := result.Find(model.UnpagedBudget); {
