@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"math"
 	"slices"
 
 	"nines/cmd/internal/words/summary"
@@ -68,9 +69,14 @@ func addLoss(losses []loss, more loss) []loss {
 }
 
 // setFailing records the share of the requests that fail after an event of subject. A rise is charged to the subject. A
-// fall relieves the subject first, and then the latest causes.
+// fall relieves the subject first, and then the latest causes. An unchanged share says that the subject takes over
+// from a cause that has ended.
 func (c *calendar) setFailing(share float64, subject model.Event) {
 	fall := totalOf(c.failing) - share
+	if math.Abs(fall) <= model.UpTolerance {
+		c.failing = []loss{{cause: subject, amount: share}}
+		return
+	}
 	if fall < 0 {
 		c.failing = addLoss(c.failing, loss{cause: subject, amount: -fall})
 		return

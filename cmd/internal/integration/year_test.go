@@ -125,7 +125,7 @@ func TestYearIsItsTimeline(t *testing.T) {
 		},
 		"overload from the start": {
 			model: app + "service shop { runs app  demand 600 rps }" + slo,
-			cause: "missed: shop",
+			cause: "missed: shop (overload), ",
 		},
 		"random errors": {
 			model:  "component app { fails every 5d repair 10m errors 1% }\nservice shop { needs app }" + slo,

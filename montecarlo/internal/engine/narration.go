@@ -18,7 +18,7 @@ type line struct {
 	Incident  bool    // the event is part of an incident; see MarkIncidents
 	What      string
 	Effects   []effect
-	Target    *model.Target // set if the event is about a target as a whole, whose node is the Subject
+	cause     Cause // set if the line explains the failures of a target, whose node is then the Subject
 }
 
 // Values of line.recovered. For episodes, see MarkIncidents.
@@ -41,49 +41,30 @@ var MaxLines = 1 << 21
 // story then has more than MaxLines lines.
 func (log *EventLog) narrate(subject int, recovered bool, what string) {
 	log.Lines = append(log.Lines, line{Subject: int32(subject), recovered: recovered, What: what})
-	if subject < len(log.P.Parts) {
-		log.failed = slices.DeleteFunc(log.failed, func(part int) bool { return part == subject })
-		if !recovered {
-			log.failed = append(log.failed, subject)
-		}
-	}
 	if len(log.Lines) > MaxLines {
 		log.Overflow()
 	}
 }
 
 // addEffect attaches e to a line of the current moment. It prefers the first line about subject, and otherwise takes
-// the last line. If the current moment has no lines, it adds one.
-func (log *EventLog) addEffect(subject int32, e effect) {
-	if log.stamped == len(log.Lines) {
-		log.narrateUntold(subject, e.TargetIndex)
+// the last line. If no event of the current moment has words of its own, it adds a line.
+func (log *EventLog) addEffect(x *Process, subject int32, e effect) {
+	isEvent := func(l line) bool { return l.cause == Cause{} }
+	if !slices.ContainsFunc(log.Lines[log.stamped:], isEvent) {
+		if subject == model.None {
+			log.narrateLoad(x, e)
+			return
+		}
+		log.narrate(int(subject), int(subject) >= len(log.P.Parts), "changes its state")
 	}
 	current := log.Lines[log.stamped:] // the lines of earlier moments have been stamped with their time
 	for i := range current {
 		isLast := i == len(current)-1
 		if l := &current[i]; l.Subject == subject || isLast {
-			l.Effects = append(l.Effects, e)
+			log.attach(l, e)
 			return
 		}
 	}
-}
-
-// narrateUntold adds a line for an event that affects a target, but has no words of its own. If no subject has changed,
-// the load has. The line is then about the dependency that has failed last, or else about the target.
-func (log *EventLog) narrateUntold(subject, target int32) {
-	if subject != model.None {
-		log.narrate(int(subject), int(subject) >= len(log.P.Parts), "changes its state")
-		return
-	}
-	for _, part := range slices.Backward(log.failed) {
-		if log.dependsOn[target][part] {
-			log.narrate(part, continuesEpisode, "has not recovered when the load changes")
-			return
-		}
-	}
-	t := &log.P.Sys.Targets[target]
-	log.narrate(log.P.nodeSubject(t.Node), endsEpisode, "has a change of load")
-	log.Lines[len(log.Lines)-1].Target = t
 }
 
 // An Interval is a span of time, in seconds since the start of a run.
