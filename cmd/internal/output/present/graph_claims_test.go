@@ -35,6 +35,7 @@ func TestBlocksInSeriesMultiply(t *testing.T) {
 		{a: "component a in region", b: "component b", s: "s in region", isComplete: true},
 		{a: "component a in region", b: "component b in region", s: "s in region", isComplete: true},
 		{a: "service a in region", b: "component b", s: "s", isComplete: true},
+		{a: "component a in region", b: "component b", s: "s", isComplete: true},
 		{a: "component a in region", b: "component b in region", s: "s"},
 		{a: "service a in region", b: "service b in region", s: "s"},
 		{a: "service a in region", b: "component b", s: "s in region"},
@@ -43,6 +44,44 @@ func TestBlocksInSeriesMultiply(t *testing.T) {
 		g, _ := p.diagram(t.Context(), BlocksView)
 		if got := productOfBlocks(g); got < want-1e-9 || c.isComplete && math.Abs(got-want) > 1e-9 {
 			t.Errorf("%+v: the blocks multiply to %g", c, got)
+		}
+	}
+}
+
+// Each replica has a zone to itself, so its block includes that zone.
+func TestParallelBlocksIncludeTheirDomains(t *testing.T) {
+	p := newPlotted(t, `model "Parallel"
+		domain zone[2] { availability 90% repair 1h }
+		component db { availability 90% repair 1h }
+		service s { runs db x 2 in zone }`, "s")
+	g, _ := p.diagram(t.Context(), BlocksView)
+	for _, id := range []string{"s.db[1]", "s.db[2]"} {
+		p.contains(p.box(g, id).Lines[0], "81 %")
+	}
+	if strings.Contains(g.Note, "zone") {
+		t.Errorf("got the note %q", g.Note)
+	}
+}
+
+// A service loses its value if one of its causes has a block in series.
+func TestBlockOfCauseTakesValue(t *testing.T) {
+	const parts = `model "Series"
+		domain east { availability 99% repair 1h }
+		component pg in east { availability 99.9% repair 1h }
+		service spare { fails every 10d repair 1h }
+		standby site { main, spare  switch 1m }
+		`
+	for _, text := range []string{
+		"service main in east { fails every 10d repair 1h }\nservice s { needs site, pg }",
+		"service main { deploys 5/w bad 10% detect 4m rollback 6m }\nservice s { needs site }",
+	} {
+		p := newPlotted(t, parts+text, "s")
+		g, _ := p.diagram(t.Context(), BlocksView)
+		hasValue := func(id string) bool {
+			return slices.ContainsFunc(p.box(g, id).Lines, func(line string) bool { return strings.HasSuffix(line, " %") })
+		}
+		if hasValue("main") || !hasValue("spare") {
+			t.Errorf("%s\nmain has %q, and spare has %q", text, p.box(g, "main").Lines, p.box(g, "spare").Lines)
 		}
 	}
 }

@@ -69,20 +69,17 @@ func TestPicturesOfMissedMission(t *testing.T) {
 	}
 }
 
-// The value of a component leaves out its failure domains.
+// The value of a component leaves out its failure domains, except in the only block that depends on them: 0.9³.
 func TestOwnValueOfBox(t *testing.T) {
 	p := newPlotted(t, `domain region { availability 90% repair 1h  domain zone { availability 90% repair 1h } }
 		component a in region.zone { availability 90% repair 1h }
 		component b { availability 90% repair 1h }
 		service s { needs a or b }`, "s")
-	for _, view := range []string{DependsView, BlocksView, DomainsView} {
+	for view, want := range map[string]float64{DependsView: 90, BlocksView: 72.9, DomainsView: 90} {
 		g, _ := p.diagram(t.Context(), view)
 		i := slices.IndexFunc(g.Nodes, func(n graph.Node) bool { return n.Name == "a" })
-		if i < 0 || numberIn(strings.Fields(g.Nodes[i].Lines[0])[0]) != 90 {
+		if i < 0 || numberIn(strings.Fields(g.Nodes[i].Lines[0])[0]) != want {
 			t.Errorf("%s: %+v", view, g.Nodes)
-		}
-		if view == BlocksView {
-			p.contains(g.Note, "Outages of region and zone")
 		}
 	}
 }
