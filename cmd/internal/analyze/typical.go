@@ -41,10 +41,14 @@ func (a *Analyzer) TypicalRun(ctx context.Context, service string, opts Simulate
 }
 
 func (a *Analyzer) medianRun(ctx context.Context, service string, asked SimulateOptions) (medianRun, error) {
+	target, err := a.asInSLO(ctx, service)
+	if err != nil {
+		return medianRun{}, err
+	}
 	a.Progress().Begin("simulating")
 	optionsOf := func(run int) SimulateOptions {
 		return SimulateOptions{
-			Targets: []string{a.asInSLO(service)},
+			Targets: []string{target},
 			At:      asked.At,
 			Seed:    asked.Seed + uint64(run)*seedStride,
 		}
@@ -75,20 +79,36 @@ func (a *Analyzer) medianRun(ctx context.Context, service string, asked Simulate
 	return medianRun{Story: story, opts: optionsOf(middle), downtimes: downtimes}, nil
 }
 
-// asInSLO returns the target that counts the downtime of a service as its SLO does. That is the service itself, unless
-// all its SLOs count only long outages.
-func (a *Analyzer) asInSLO(service string) string {
-	view := ""
+// asInSLO returns the target that counts the downtime of a service as its SLO does. If its SLOs count different outages,
+// that is the first one that the Story misses. Otherwise it is the service itself, unless all count only long outages.
+func (a *Analyzer) asInSLO(ctx context.Context, service string) (string, error) {
+	targetOf := func(q *model.Requirement) string {
+		t := a.System.Targets[q.Target]
+		if summary.IsSLO(a.System, q) && (t.Name == service || t.Over > 0 && summary.ViewOf(a.System, t) == service) {
+			return t.Name
+		}
+		return ""
+	}
+	var targets []string
 	for _, q := range a.System.Requirements {
-		switch t := a.System.Targets[q.Target]; {
-		case !summary.IsSLO(a.System, &q):
-		case t.Name == service:
-			return service
-		case t.Over > 0 && summary.ViewOf(a.System, t) == service:
-			view = cmp.Or(view, t.Name)
+		targets = append(targets, targetOf(&q))
+	}
+	targets = lists.Unique(lists.WithoutEmpty(targets...))
+	if len(targets) > 1 {
+		story, err := a.Story(ctx)
+		if err != nil && (!IsLimit(err) || ctx.Err() != nil) {
+			return "", err
+		}
+		for _, v := range story.Missed() {
+			if missed := targetOf(v.Requirement); missed != "" {
+				return missed, nil
+			}
 		}
 	}
-	return cmp.Or(view, service)
+	if len(targets) == 0 || slices.Contains(targets, service) {
+		return service, nil
+	}
+	return targets[0], nil
 }
 
 // TypicalYear divides the TypicalRun of twelve months into months and days.

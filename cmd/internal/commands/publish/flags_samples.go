@@ -1,8 +1,6 @@
 package publish
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/cli/exit"
@@ -29,8 +27,7 @@ func (f *sampleFlags) bind(c *cobra.Command) {
 // check returns an error if the flags ask for no runs.
 func (f *sampleFlags) check() error {
 	if f.runs < 1 {
-		return exit.Usage(fmt.Sprintf("Leave the flag out to use %d runs.", present.DefaultRuns),
-			"`--runs` must be at least 1.")
+		return exit.Usage("Leave the flag out, and nines chooses the number of runs.", "`--runs` must be at least 1.")
 	}
 	return nil
 }

@@ -101,7 +101,7 @@ func Cost(list []Design) *chart.Table {
 		}
 		g.Finding = "The cheapest option is " + cheapest.Name + ", at " + cheapest.CostText(currency) +
 			", but none " + meets + " all requirements."
-		g.Caption = g.WithNote(strings.TrimSpace(cheapest.SameCost(options)))
+		g.Caption = g.WithNote(sameCostNote(cheapest, options))
 	default:
 		finding, ties := cheapestFinding(options, best, service, currency)
 		g.Finding = finding
@@ -210,5 +210,17 @@ func cheapestFinding(options []summary.Option, best int, service, currency strin
 	}
 	untied := slices.DeleteFunc(slices.Clone(options), isTied)
 	best -= len(lists.Filter(options[:best], isTied))
-	return summary.CheapestFinding(untied, best, service, currency), strings.TrimSpace(chosen.SameCost(lists.Filter(options, isTied)))
+	return summary.CheapestFinding(untied, best, service, currency), sameCostNote(chosen, lists.Filter(options, isTied))
+}
+
+// sameCostNote returns a footnote on the other options that cost as much as chosen, or "" if there are none.
+func sameCostNote(chosen summary.Option, options []summary.Option) string {
+	same := lists.Filter(options, func(o summary.Option) bool { return chosen.SameCost([]summary.Option{o}) != "" })
+	switch len(same) {
+	case 0:
+		return ""
+	case 1:
+		return "The cost with " + same[0].Name + " is the same as with " + chosen.Name + "."
+	}
+	return fmt.Sprintf("%d other options cost the same as %s.", len(same), chosen.Name)
 }

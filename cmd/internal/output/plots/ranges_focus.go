@@ -64,7 +64,7 @@ func FocusRanges(d Design, r *model.Result, hasUncertainLimit bool) *chart.Table
 	low, high := v.Range.Low, v.Range.High
 	addRow("all params together", low, high)
 	for _, s := range r.Sensitivity {
-		addRow(s.Param.Declared+" = "+s.Param.Text, s.Low, s.High)
+		addRow(paramName(s.Param)+" = "+s.Param.Text, s.Low, s.High)
 	}
 	if len(g.Rows) == 2 && slices.Equal(g.Rows[0].Texts, g.Rows[1].Texts) {
 		g.Rows = g.Rows[1:]
@@ -84,7 +84,7 @@ func FocusRanges(d Design, r *model.Result, hasUncertainLimit bool) *chart.Table
 		}
 	}
 	if len(r.Sensitivity) > 1 {
-		g.Finding += ", and " + r.Sensitivity[0].Param.Declared + " matters most"
+		g.Finding += ", and " + paramName(r.Sensitivity[0].Param) + " matters most"
 	}
 	g.Finding += "."
 	return keepFirst(g, "param", 0)

@@ -2,6 +2,7 @@ package plots
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"nines/cmd/internal/output/chart"
@@ -20,9 +21,15 @@ const (
 // Year draws a typical year of a service. command prints its timeline. If the year has no outage, d.Results should have
 // the steady state of the service.
 func Year(d Design, y *summary.Year, command string) *chart.Year {
-	names := namesIn(d)
 	slo := windowSLO(d.System, y.Target.Name, summary.UsualWindow)
-	budget := slo.Allowed * summary.UsualWindow * y.Target.Hours.Share()
+	// A limit per month applies in full, although the language's month is a little longer than one of the picture.
+	// One bad month does not miss a limit for any other period.
+	isProrated := !slo.isPercentage() && math.Abs(slo.Window-summary.UsualWindow) > day
+	period := slo.Window
+	if slo.isPercentage() || isProrated {
+		period = summary.UsualWindow
+	}
+	budget := slo.Allowed * period * y.Target.Hours.Share()
 	limits := [2]float64{minorDowntime, majorDowntime}
 	if slo.exists() {
 		limits = [2]float64{budget / 10, budget}
@@ -33,9 +40,8 @@ func Year(d Design, y *summary.Year, command string) *chart.Year {
 	g.Legend[chart.Major] = "up to " + limitText(limits[1])
 	g.Legend[chart.Critical] = "over " + limitText(limits[1])
 	if slo.exists() {
-		g.Legend[chart.Critical] = "a whole month's error budget"
+		g.Legend[chart.Critical] = "more than a month's error budget"
 	}
-	isProrated := slo.Window > summary.UsualWindow+day // one bad month does not miss a yearly limit
 	missed := 0
 	for _, m := range y.Months {
 		down := m.Downtime / m.Open
@@ -53,7 +59,7 @@ func Year(d Design, y *summary.Year, command string) *chart.Year {
 		}
 		if slo.exists() && m.Downtime > allowed && !quantity.Same(m.Downtime, allowed) {
 			missed++
-			row.Miss, row.Amount = missText(names, m, isProrated)
+			row.Miss, row.Amount = missText(d, m, isProrated)
 			if slo.isPercentage() && row.Value == quantity.Share(model.ProbOf(slo.Allowed).Not()) {
 				row.Value = "< " + slo.level()
 			}
@@ -61,7 +67,7 @@ func Year(d Design, y *summary.Year, command string) *chart.Year {
 		g.Months = append(g.Months, row)
 	}
 
-	g.Head = chartTitle(names.Label(y.Target.Name), "a typical simulated year")
+	g.Head = chartTitle(namesIn(d).Label(y.Target.Name), "a typical simulated year")
 	g.Finding = yearFinding(d, y, slo, missed, isProrated)
 	g.Below = yearsNote(y.Downtimes) + " A month has 30 days."
 	if slices.ContainsFunc(y.Months[:], func(m summary.Month) bool { return m.Errors > 0 }) {
@@ -69,6 +75,9 @@ func Year(d Design, y *summary.Year, command string) *chart.Year {
 	}
 	if y.Target.Over > 0 {
 		g.Caption = g.WithNote("Only outages over " + quantity.Period(y.Target.Over) + " count.")
+	}
+	if slices.ContainsFunc(d.System.Targets, func(t model.Target) bool { return t.Name == y.Target.Name && d.System.Announced(t) }) {
+		g.Caption = g.WithNote("Announced maintenance does not count.")
 	}
 	g.Caption = g.WithNote(hoursNote(d, y.Target))
 	g.Source = sourceNote("timeline: "+command, d)
@@ -91,7 +100,7 @@ func severityOf(d summary.Day, limits [2]float64) chart.Severity {
 }
 
 // missText returns the verdict on a month with its largest cause, and the downtime from that cause.
-func missText(names *summary.Names, m summary.Month, isProrated bool) (miss, amount string) {
+func missText(d Design, m summary.Month, isProrated bool) (miss, amount string) {
 	miss = "missed: "
 	if isProrated {
 		miss = "over budget: "
@@ -100,7 +109,26 @@ func missText(names *summary.Names, m summary.Month, isProrated bool) (miss, amo
 		return miss + "random errors", ", " + downtimeText(m.Errors)
 	}
 	cause := summary.Cause{Cost: model.Cost{Name: m.Cause.Name, Cause: m.Cause.Cause}}
-	return miss + names.CausePhrase(cause), ", " + downtimeText(m.CauseDowntime)
+	if mode := onlyMode(d.System, m.Cause); mode != "" {
+		cause.Modes = &[]model.ModeShare{{Name: mode}}
+	}
+	return miss + namesIn(d).CausePhrase(cause), ", " + downtimeText(m.CauseDowntime)
+}
+
+// onlyMode returns the name of the failure mode of a cause, or "" if it has several. A timeline does not tell them apart.
+func onlyMode(sys *model.System, cause model.Event) string {
+	var names []string
+	for i := range sys.Parts {
+		if p := &sys.Parts[i]; p.Kind.Cause() == cause.Cause && model.Unindexed(p.Name) == cause.Name {
+			for mode := range p.Modes {
+				names = append(names, p.ModeName(mode))
+			}
+		}
+	}
+	if names = lists.Unique(names); len(names) != 1 {
+		return ""
+	}
+	return names[0]
 }
 
 func downtimeText(seconds float64) string { return timeText(exactTime(seconds)) }

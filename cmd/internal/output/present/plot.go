@@ -171,18 +171,26 @@ func (p *plot) draw(ctx context.Context) (chart.Picture, error) {
 
 // leadWithDurability adds the durability of a store to the default charts of its downtime.
 func (p *plot) leadWithDurability(ctx context.Context, picture chart.Picture) (chart.Picture, error) {
-	g, isTable := picture.(*chart.Table)
-	if !isTable || len(p.variants) > 1 || p.Kind != budgetKind && p.Kind != ninesKind || p.variants[0].Focused != nil {
+	_, isTable := picture.(*chart.Table)
+	_, isStacks := picture.(*chart.Stacks)
+	isFocused := func(v *variant) bool { return v.Focused != nil }
+	if !isTable && !isStacks || p.Kind != budgetKind && p.Kind != ninesKind || slices.ContainsFunc(p.variants, isFocused) {
 		return picture, nil
 	}
-	v := p.variants[0]
 	half, cancel := analyze.HalfTime(ctx)
 	defer cancel()
-	store, err := v.analysis.Durability(half, v.Results, v.Story.Lead)
-	if store == nil {
-		return picture, err
+	var stores []*model.Result
+	for _, v := range p.variants {
+		store, err := v.analysis.Durability(half, v.Results, v.Story.Lead)
+		if err != nil {
+			return nil, err
+		}
+		stores = append(stores, store)
 	}
-	return plots.LedByDurability(g, v.Design, *store), nil
+	if finding := plots.DurabilityFinding(p.designs(), stores); finding != "" {
+		return plots.LedBy(picture, finding), nil
+	}
+	return picture, nil
 }
 
 // addStories gives each variant its story.

@@ -35,7 +35,7 @@ type (
 		Outages  int     `json:"outages" schema:"count"`   // the number of outages during the run
 		Downtime float64 `json:"downtime" schema:"amount"` // the total downtime during the run, in seconds
 
-		label string // the name with the title
+		target model.Target
 	}
 	// A happening is one event of the run, such as a failure or a repair.
 	happening struct {
@@ -74,7 +74,7 @@ func NewStory(file, title string, seed uint64, run *model.Story) *Story {
 			Kind:     sum.Target.Kind,
 			Outages:  sum.Outages,
 			Downtime: sum.Downtime,
-			label:    report.NameWithTitle(sum.Target),
+			target:   sum.Target,
 		})
 	}
 	for _, h := range run.Happenings {
@@ -120,6 +120,8 @@ func (r *Story) headerPhrases() []string {
 // logTime formats the time since the start of a run like a log entry, as in "12 d 03:04:05".
 func logTime(seconds float64) string {
 	const day = 86400
+	const clockError = 1e-6 // which must not turn 20:00:00 into 19:59:59
+	seconds += clockError
 	days := math.Floor(seconds / day)
 	inDay := int(math.Mod(seconds, day)) // seconds since the start of the day
 	hours := inDay / 3600
@@ -185,11 +187,21 @@ func (r *Story) totals() (lines []string) {
 		text := "never down"
 		if s.Outages > 0 || s.Downtime > 0 {
 			outages := quantity.Plural(s.Outages, "1 outage", "%d outages")
-			shareDown := model.ProbOf(s.Downtime / r.Length)
+			shareDown := model.ProbOf(s.Downtime / s.target.Hours.Until(r.Length))
 			availability := quantity.Share(shareDown.Not())
 			text = fmt.Sprintf("%s, %s of downtime, %s available", outages, quantity.Duration(s.Downtime), availability)
 		}
-		lines = append(lines, s.label+": "+text)
+		var counted []string
+		if s.target.Over > 0 {
+			counted = append(counted, "outages over "+quantity.Period(s.target.Over))
+		}
+		if s.target.Hours != nil {
+			counted = append(counted, "service hours")
+		}
+		if counted != nil {
+			text += ", counting only " + strings.Join(counted, " in ")
+		}
+		lines = append(lines, report.NameWithTitle(s.target)+": "+text)
 	}
 	return lines
 }
