@@ -53,9 +53,7 @@ func targetsOf(b *nodes.Builder, r *syntax.Require) []int {
 			Help("Add one to the component, such as `backup every 1d restore 4h`. " +
 				"If it has replicas, put the `backup` and the requirement on their standby or store.")
 	case isComponent && subject.Symbol.Replicated:
-		b.Report("E060", r.Subject.Span, "`%s` has replicas, so it has no results of its own.", name).
-			Related(b.DeclaredAt(subject.Symbol)).
-			Help("Put the requirement on the service or system that contains the replicas.")
+		reportTemplate(b, r.Subject, subject.Symbol)
 	case isComponent:
 		for _, part := range b.ListParts(subject, r.Subject) {
 			targets = append(targets, b.TargetOfPart[part])
@@ -66,6 +64,21 @@ func targetsOf(b *nodes.Builder, r *syntax.Require) []int {
 			Help("Declare `system NAME = %s`, and put the requirement on that system.", name)
 	}
 	return targets
+}
+
+// reportTemplate reports a requirement on a component from which instances are created, as by `runs pod` or `pod x 3`.
+func reportTemplate(b *nodes.Builder, subject *syntax.Ref, template *symbols.Symbol) {
+	help := "Put the requirement on the service or system that contains the instances."
+	for _, r := range b.Replications {
+		if used, _ := r.Owner.Space.LookupPath(r.Members.Part.Path); used == template && r.Owner.Kind == symbols.ServiceKind {
+			help = "Put the requirement on the service that runs it, `" + r.Owner.FullName + "`."
+			break
+		}
+	}
+	b.Report("E060", subject.Span, "`%s` has no results of its own, because it is a template for the instances of a service or group.",
+		inspect.RefText(subject)).
+		Related(b.DeclaredAt(template)).
+		Help("%s", help)
 }
 
 // implicitTargets returns the one target of a requirement without a subject. That is the only system in its namespace
