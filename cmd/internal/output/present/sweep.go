@@ -1,6 +1,7 @@
 package present
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -95,7 +96,8 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *sweeps.Sweep, pa
 	if err != nil {
 		return err
 	}
-	s.Subjects = summary.Joint(stories).Subjects
+	joint := summary.Joint(stories)
+	s.Subjects = joint.Subjects
 	if len(a.Targets) == 0 && len(a.System.Targets) > 1 {
 		s.Lead = s.Subjects.Lead
 	}
@@ -157,7 +159,7 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *sweeps.Sweep, pa
 	}
 	durabilities := make([][]model.Result, len(points))
 	err = a.Parallel(half, len(points), func(ctx context.Context, i int) (err error) {
-		durabilities[i], err = durabilitiesOf(ctx, points[i], q, s.Subjects.Lead, shown)
+		durabilities[i], err = durabilitiesOf(ctx, points[i], q, joint, shown)
 		return err
 	})
 	if analyze.IsLimit(err) || analyze.IsLimit(half.Err()) {
@@ -168,23 +170,41 @@ func EvaluateSweep(ctx context.Context, a *analyze.Analyzer, s *sweeps.Sweep, pa
 }
 
 // durabilitiesOf returns the results of those of the services whose durability gets the headline, or nil if the lead is
-// not among them. a has the answer to q.
+// not among them. a has the answer to q. If the lead has a requirement on data loss, its period replaces the mission.
 func durabilitiesOf(
-	ctx context.Context, a *analyze.Analyzer, q analyze.Question, lead string, services []string,
+	ctx context.Context, a *analyze.Analyzer, q analyze.Question, story summary.Story, services []string,
 ) (stores []model.Result, err error) {
 	found, err := a.Results(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range lists.Unique(append([]string{lead}, services...)) {
+	if period := requiredPeriod(a.System, story); period > 0 && a.At == 0 && period != cmp.Or(a.System.Mission, model.Year) {
+		a = &analyze.Analyzer{Model: a.Model, Options: a.Options}
+		a.At = period
+	}
+	for _, name := range lists.Unique(append([]string{story.Lead}, services...)) {
 		switch store, err := a.Durability(ctx, found.Results, name); {
-		case err != nil || store == nil && name == lead:
+		case err != nil || store == nil && name == story.Lead:
 			return nil, err
 		case store != nil:
 			stores = append(stores, *store)
 		}
 	}
 	return stores, nil
+}
+
+// requiredPeriod returns the period in sys of the lead's limit on its chance of data loss, or 0 if it has none. Of several
+// limits, it takes the one with the worst verdict in the story.
+func requiredPeriod(sys *model.System, story summary.Story) float64 {
+	for _, v := range story.About(story.Lead).Verdicts {
+		if m := v.Requirement.Measure; m != model.Durability && m != model.DataLoss {
+			continue
+		}
+		if q := sys.Restated(v.Requirement, story.System); q != nil {
+			return cmp.Or(q.At, model.Year)
+		}
+	}
+	return 0
 }
 
 // compilePoint compiles the model for one point of a sweep. choice has the index of the value of each param.

@@ -54,6 +54,14 @@ func measureHead(m model.Measure) string {
 	return cmp.Or(columnOf(m).head, strings.ToUpper(strings.ReplaceAll(string(m), "_", " ")))
 }
 
+// kindHead returns the heading above the name of a result, such as SERVICE.
+func (r *Report) kindHead(res *Result) string {
+	if r.OnlyComponents || res.Component {
+		return "COMPONENT"
+	}
+	return strings.ToUpper(res.Kind)
+}
+
 // columnsOf returns a column for each measure that belongs in the table wanted, in the order of model.Measures. The
 // table of data loss starts with the durability over the mission.
 func columnsOf(wanted model.Table) []column {
@@ -259,10 +267,7 @@ func (r *Report) resultTable(columns []column) (t layout.Block) {
 		if strings.Join(row[1:], "") == "" { // the result has no value in any column
 			continue
 		}
-		kind := strings.ToUpper(res.Kind)
-		if r.OnlyComponents || res.Component {
-			kind = "COMPONENT"
-		}
+		kind := r.kindHead(res)
 		if kind != previousKind {
 			previousKind = kind
 			if t.Head == nil {

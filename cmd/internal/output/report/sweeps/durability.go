@@ -24,8 +24,8 @@ func (s *Sweep) ShowDurability(byPoint [][]model.Result) {
 	}
 }
 
-// withDurability returns a sweep whose first measure is the durability from ShowDurability. It has no bare nines, which
-// readers would take for nines of durability.
+// withDurability returns a sweep whose first measure is the durability from ShowDurability, over the mission if a result
+// has that value. It has no bare nines, which readers would take for nines of durability.
 func (s *Sweep) withDurability() *Sweep {
 	if s.durabilities == nil {
 		return s
@@ -37,12 +37,21 @@ func (s *Sweep) withDurability() *Sweep {
 		shown.missedMeasure = ""
 	}
 	shown.Points = slices.Clone(s.Points)
+	hasMission := slices.ContainsFunc(slices.Concat(s.durabilities...), func(r report.Result) bool {
+		return r.MissionDurability != nil
+	})
 	for i, durable := range s.durabilities {
 		results := slices.Clone(s.Points[i].Results)
 		for _, store := range durable {
 			r := &results[slices.IndexFunc(results, func(r report.Result) bool { return r.Name == store.Name })]
 			r.Measures = maps.Clone(r.Measures)
-			if v, known := store.Measures[model.Durability]; known {
+			v, known := store.Measures[model.Durability]
+			if store.MissionDurability != nil {
+				v = *store.MissionDurability
+			} else if hasMission { // Other rows have another period.
+				v.At = model.Year
+			}
+			if known {
 				r.Measures[model.Durability] = v
 			}
 		}

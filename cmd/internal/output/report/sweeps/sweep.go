@@ -214,23 +214,31 @@ func (s *Sweep) table(severalTargets bool, cheapestMark string) layout.Block {
 
 // measureColumn returns the heading of the column for m, and a cell for each result. Both name any period of m.
 func measureColumn(m model.Measure, results []report.Result) (head string, cells []string) {
-	short := map[model.Measure]string{model.Downtime: "DOWN/YEAR", model.Outages: "OUTAGES/YEAR"}
+	short := map[model.Measure]string{
+		model.Downtime:   "DOWN/YEAR",
+		model.Outages:    "OUTAGES/YEAR",
+		model.Durability: "DURABILITY/YEAR",
+		model.DataLoss:   "DATA LOSS/YEAR",
+	}
 	// A measure without a short heading uses its name in capitals, with spaces for underscores.
-	head = cmp.Or(short[m], strings.ToUpper(strings.ReplaceAll(string(m), "_", " ")))
+	name := strings.ToUpper(strings.ReplaceAll(string(m), "_", " "))
+	head = cmp.Or(short[m], name)
 	var values []model.Value
 	var periods []float64
 	for _, r := range results {
 		v, known := r.Measures.Find(m)
 		if !known {
 			v.Value = math.NaN()
-		} else if m.TakesTime() {
+		} else if m.TakesTime() || m.OfData() && v.At > 0 {
 			periods = append(periods, v.At)
 		}
 		values = append(values, v)
 	}
 	periods = lists.Unique(periods)
 	if len(periods) == 1 {
-		head += " " + quantity.Period(periods[0])
+		head = name + " " + quantity.Period(periods[0])
+	} else if len(periods) > 1 {
+		head = name
 	}
 	cells = quantity.Brief.Column(values)
 	for i, v := range values {
