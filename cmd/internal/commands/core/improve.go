@@ -185,8 +185,9 @@ func improve(p *cli.Program, files []string, f *improveFlags) error {
 	}
 
 	reached := improved.Reached()
+	ordered := r.InReadingOrder(improved.Plans)
 	if f.write != "" && reached {
-		plan, err := onlyPlan(improved.Plans)
+		plan, err := onlyPlan(ordered)
 		if err != nil {
 			return err
 		}
@@ -196,7 +197,7 @@ func improve(p *cli.Program, files []string, f *improveFlags) error {
 	}
 	if f.picture.File != "" {
 		hasSteps := func(plan model.Plan) bool { return len(plan.Steps) > 0 }
-		plan := &improved.Plans[max(0, slices.IndexFunc(improved.Plans, hasSteps))]
+		plan := &ordered[max(0, slices.IndexFunc(ordered, hasSteps))]
 		isAdvised := func(further model.Plan) bool {
 			return further.Goal != nil && further.Steps != nil && further.Target.Name == plan.Target.Name
 		}
@@ -219,7 +220,9 @@ func newImproveReport(p *cli.Program, a *analyze.Analyzer, improved *analyze.Imp
 	r.IsDrawn = f.picture.File != ""
 	r.HasFailoverTime = f.failoverTime.Text != ""
 	r.Diagnostics = append(r.Diagnostics, a.Caveats(p.Ctx)...)
-	if !f.hasTarget {
+	if f.hasTarget {
+		r.First = a.Headline()
+	} else {
 		r.SavingCommand = r.MeetAllCommand(f.write, f.steering()...)
 	}
 	return r

@@ -8,6 +8,7 @@ import (
 
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
@@ -20,6 +21,8 @@ type Improved struct {
 	Plans   []model.Plan
 	Further []model.Plan // advice, which has no effect on the exit code or on the written model
 	Written string       // the file to which the changed model was written; "" for none
+
+	First []string // the services whose plans come first for readers; may be nil
 
 	Whole         *summary.WholePlan // the plan for all requirements; may be nil
 	IsWholeOnly   bool               // Whole decides the exit code and the written file, so the text shows no other plan
@@ -52,7 +55,7 @@ func (r *Improved) Document(int) *layout.Document {
 		return p.Before.Value / p.Allowed
 	}
 	worstFirst := func(a, b model.Plan) int { return cmp.Compare(budgetUsed(b), budgetUsed(a)) }
-	for _, p := range slices.SortedStableFunc(slices.Values(r.Plans), worstFirst) {
+	for _, p := range r.InReadingOrder(slices.SortedStableFunc(slices.Values(r.Plans), worstFirst)) {
 		blocks = append(blocks, r.planBlocks(&p)...)
 	}
 	blocks = append(blocks, r.WholeBlocks()...)
@@ -63,6 +66,12 @@ func (r *Improved) Document(int) *layout.Document {
 	blocks = append(blocks, r.LimitedNotes(r.planNotes()), r.next())
 	header := append(r.InputPhrases(), r.exactness())
 	return &layout.Document{Title: r.Model, File: r.File, Header: header, Blocks: blocks}
+}
+
+// InReadingOrder returns a copy of plans in which those for the services in r.First come first.
+func (r *Improved) InReadingOrder(plans []model.Plan) []model.Plan {
+	isFirst := func(p model.Plan) bool { return slices.Contains(r.First, p.Target.Name) }
+	return append(lists.Filter(plans, isFirst), slices.DeleteFunc(slices.Clone(plans), isFirst)...)
 }
 
 // planBlocks returns the summary of a plan, the table of its steps, and a separate block with that table's footnotes.
@@ -237,7 +246,7 @@ func (r *Improved) nextStep() string {
 	case len(r.Plans) > 0 && r.Plans[0].Goal != nil:
 		return "state a stricter limit in the model, to get the changes that reach it."
 	case len(r.Plans) > 0: // the goals are met without changes, so suggest a higher one if that makes sense
-		if unavailability := r.Plans[0].Before.Value; unavailability > summary.Negligible {
+		if unavailability := r.InReadingOrder(r.Plans)[0].Before.Value; unavailability > summary.Negligible {
 			return "--to " + summary.NextNine(unavailability) + " finds the changes for a higher target."
 		}
 	}
