@@ -73,6 +73,7 @@ func (a *Analyzer) describeFix(rater *answer.Rater, fix *model.Improvement, all 
 	fix.Joins = joinedStandby(rater, *fix)
 	fix.NeedsReplication = fix.Change.Adds() && fix.Change != model.Fallback && fix.Settings() == nil &&
 		a.lacksReplication(append([]model.Event{fix.Subject}, fix.Affects...))
+	widenToCopies(rater.System, fix)
 	fix.Storm = ""
 	fix.Warnings = nil
 	if addedWarnings(rater, nil, all) == nil {
@@ -88,6 +89,21 @@ func (a *Analyzer) describeFix(rater *answer.Rater, fix *model.Improvement, all 
 			fix.Storm = d.Summary
 		}
 	}
+}
+
+// widenToCopies makes a fix that doubles a required component such as region[2].db name all its copies, because they
+// share the declaration that the fix edits.
+func widenToCopies(sys *model.System, fix *model.Improvement) {
+	name := fix.Subject.Name
+	isCopy := model.Unindexed(name) != name && model.Array(name) == name
+	if !fix.Change.Adds() || !isCopy || !summary.IsComponent(sys, name) || sys.ProtectionOf(name) != nil {
+		return
+	}
+	fix.Subject.Name = model.Unindexed(name)
+	if fix.Where != "" {
+		fix.Where = fix.Where[strings.LastIndexByte(fix.Where, '.')+1:] + " of "
+	}
+	fix.Where += "each copy"
 }
 
 // joinedStandby returns the name of the standby to which a fix adds members, or "".

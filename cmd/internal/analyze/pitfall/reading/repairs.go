@@ -58,8 +58,7 @@ func (f *finder) crewOfVendor() {
 			means("The crew of `%s` also repairs `%s`, so `%[2]s` is down for longer than its `availability` says.",
 				first.service.Name.Text, name).
 			otherwise("If `%s` never waits for the crew", name).
-			help("In that case, remove this clause, and list what the crew repairs after `repairs` in a `crew` statement.")
-		r.confirm("list `" + name + "` there too")
+			help("Replace this clause with a list of what the crew repairs, as in `crew NAME x 1 { repairs ... }`.")
 		r.Note.Second = posOf(first.crew)
 	}
 }

@@ -74,6 +74,7 @@ func (f *finder) noFailback() {
 var coordinatorWords = []string{
 	"control", "controller", "controlplane", "orchestrator", "operator", "manager", "monitor", "failover", "transfer",
 	"dns", "route53", "vip", "dcs", "etcd", "consul", "zookeeper", "zk", "patroni", "sentinel", "witness", "arbiter",
+	"repmgr", "pacemaker",
 }
 
 // failoverNeed finds `standby db { pg x 2 needs san }`, which reads as if the members needed the component. A member
@@ -92,16 +93,28 @@ func (f *finder) failoverNeed() {
 			}
 			name := syntax.Written(ref)
 			edits := f.alsoNeeding(s, name)
+			help := fmt.Sprintf("also add `needs %s` to each service that needs `%s`", name, s.Name.Text)
+			if edits == nil && f.isRequired(s) { // A system takes over the name, and so the requirement.
+				alone := s.Name.Text + "-alone"
+				system := fmt.Sprintf("system %s = %s and %s\n", s.Name.Text, alone, name)
+				edits = []model.Edit{before(s, system), replace(s.Name, alone)}
+				help = fmt.Sprintf("put the requirement on `system NAME = %s and %s`", s.Name.Text, name)
+			}
 			if edits == nil {
 				continue
 			}
 			f.add(ref, edits...).
 				means("Only the failover of `%s` needs `%s`, so `%[1]s` stays up while `%[2]s` is down.", s.Name.Text, name).
 				otherwise("If `%s` cannot run without it", s.Name.Text).
-				help("In that case, also add `needs %s` to each service that needs `%s`.", name, s.Name.Text).
+				help("In that case, %s.", help).
 				confirm("")
 		}
 	}
+}
+
+// isRequired reports whether s is the subject of a requirement.
+func (f *finder) isRequired(s syntax.Statement) bool {
+	return slices.ContainsFunc(f.sys.Requirements, func(q model.Requirement) bool { return contains(s, f.sys.Targets[q.Target].Pos) })
 }
 
 // alsoNeeding returns the edits with which the direct users of s need another name too.
