@@ -170,6 +170,7 @@ func runReplay(p *cli.Program, modelFile, faultsFile string, f *replayFlags) err
 	var inputNotes []model.Diagnostic
 	if isServer(faultsFile) {
 		name, inputNotes, err = readReplayMetrics(p, faultsFile, a.Model, candidates, f)
+		candidates = []string{name}
 	} else {
 		inputNotes, err = readReplayTables(p, faultsFile, a.System, f)
 	}

@@ -95,7 +95,7 @@ func (g *Curves) hasMisses() bool {
 func missedKey(t *Theme) Key { return Key{Name: "misses its limit", Color: t.Alarm, Block: true} }
 
 func unmetKey(t *Theme) Key {
-	return Key{Name: "another requirement is missed", Color: t.Alarm, Ring: true}
+	return Key{Name: "misses a requirement not drawn", Color: t.Alarm, Ring: true}
 }
 
 func undecidedKey(t *Theme) Key { return Key{Name: "undecided", Color: t.Muted, Block: true} }

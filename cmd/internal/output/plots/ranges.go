@@ -58,17 +58,13 @@ func Ranges(d Design, r *model.Result, hasUncertainLimit bool) *chart.Table {
 	}
 	// Sensitivity holds the unavailability with each param at both ends of its range.
 	for _, s := range r.Sensitivity { // the largest effect comes first
-		addRow(paramName(s.Param)+" = "+s.Param.Text, s.Low, s.High)
+		addRow(summary.InputName(s.Param)+" = "+s.Param.Text, s.Low, s.High)
 	}
 	if len(r.Sensitivity) == 1 && len(g.Rows) == 2 && slices.Equal(g.Rows[0].Texts, g.Rows[1].Texts) {
 		g.Rows = g.Rows[1:]
 	}
 	return keepFirst(g, "param", 0)
 }
-
-// paramName returns the name of an uncertain input for people. A bare range is named after its declaration and its
-// clause, as in "db: repair". In the declaration of a param, no clause follows the colon.
-func paramName(p model.Param) string { return strings.TrimSuffix(p.Declared, ":") }
 
 // rangesFinding returns the finding of a chart of uncertain inputs, whose row for all params together is all.
 func rangesFinding(r *model.Result, service string, all chart.Row, slo objective) string {
@@ -84,7 +80,7 @@ func rangesFinding(r *model.Result, service string, all chart.Row, slo objective
 		text = "The uncertain inputs decide whether " + service + " reaches its " + slo.name()
 	}
 	if len(r.Sensitivity) > 1 {
-		text += ", and " + paramName(r.Sensitivity[0].Param) + " matters most"
+		text += ", and " + summary.InputName(r.Sensitivity[0].Param) + " matters most"
 	}
 	return text + "."
 }

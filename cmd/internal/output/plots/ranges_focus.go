@@ -64,7 +64,7 @@ func FocusRanges(d Design, r *model.Result, hasUncertainLimit bool) *chart.Table
 	low, high := v.Range.Low, v.Range.High
 	addRow("all params together", low, high)
 	for _, s := range r.Sensitivity {
-		addRow(paramName(s.Param)+" = "+s.Param.Text, s.Low, s.High)
+		addRow(summary.InputName(s.Param)+" = "+s.Param.Text, s.Low, s.High)
 	}
 	if len(g.Rows) == 2 && slices.Equal(g.Rows[0].Texts, g.Rows[1].Texts) {
 		g.Rows = g.Rows[1:]
@@ -84,7 +84,7 @@ func FocusRanges(d Design, r *model.Result, hasUncertainLimit bool) *chart.Table
 		}
 	}
 	if len(r.Sensitivity) > 1 {
-		g.Finding += ", and " + paramName(r.Sensitivity[0].Param) + " matters most"
+		g.Finding += ", and " + summary.InputName(r.Sensitivity[0].Param) + " matters most"
 	}
 	g.Finding += "."
 	return keepFirst(g, "param", 0)

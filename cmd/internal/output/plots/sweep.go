@@ -111,7 +111,7 @@ func (s *Sweep) Chart() *chart.Curves {
 	if !twoParams {
 		g.XMarks = s.verticalMarks(all, subject)
 	}
-	notes := slices.Concat([]string{s.subtitle(values[0]), remark}, addNearMarks(g, marks), []string{gapNote(g, all), omitted, s.Note})
+	notes := slices.Concat([]string{s.subtitle(values), remark}, addNearMarks(g, marks), []string{gapNote(g, all), omitted, s.Note})
 	g.Below = strings.Join(lists.Filter(notes, func(note string) bool { return note != "" }), " ")
 	drawn := lists.Filter(s.System.Targets, func(t model.Target) bool { return isDrawn[t.Name] })
 	g.Caption = g.WithNote(hoursNote(s.Design, drawn...))
@@ -276,8 +276,16 @@ func (s *Sweep) limited(all []series) (kept []series, note string) {
 	return all[:MaxLines], fmt.Sprintf("Only the worst %d of %d services are shown.", MaxLines, len(all))
 }
 
-// subtitle returns a sentence that defines the measure of v, with its time or currency if it has one.
-func (s *Sweep) subtitle(v model.Value) string {
+// subtitle returns a sentence that defines the measure of the values, with its time or currency if it has one.
+func (s *Sweep) subtitle(values []model.Value) string {
+	v := values[0]
+	if v.Measure == model.Durability && v.At > 0 {
+		period := quantity.Period(v.At)
+		if slices.ContainsFunc(values, func(other model.Value) bool { return other.At != v.At }) {
+			period = "the period of each point"
+		}
+		return "Probability of no data loss within " + period + "."
+	}
 	text := measureWords[v.Measure].meaning
 	if v.Measure.TakesTime() {
 		text += " " + quantity.Period(v.At)

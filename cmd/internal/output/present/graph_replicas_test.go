@@ -78,7 +78,8 @@ const coldSpare = `mission 3y
 	require s.reliability >= 99%`
 
 func TestReplicasHaveNumbersInCharts(t *testing.T) {
-	g := newPlotted(t, coldSpare, "s").draw(budgetKind).(*chart.Table)
+	unreliableSwitch := strings.Replace(coldSpare, "97%", "60%", 1) // The first replica then has a clearly larger share.
+	g := newPlotted(t, unreliableSwitch, "s").draw(budgetKind).(*chart.Table)
 	for _, want := range []string{"Controller 1", "Controller 2"} {
 		if !slices.ContainsFunc(g.Rows, func(r chart.Row) bool { return r.Name == want }) {
 			t.Errorf("want %q among %+v", want, g.Rows)

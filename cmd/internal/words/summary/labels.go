@@ -303,3 +303,7 @@ func Others(count int) string {
 
 // BareTitle returns the title of a declaration or of its copies, or "". It is for a box whose frame tells it apart.
 func (n *Names) BareTitle(name string) string { return n.titles[anyIndex.ReplaceAllString(name, "")] }
+
+// InputName returns the name of an uncertain input for people. A bare range is named after its declaration and its
+// clause, as in "db: repair". In the declaration of a param, no clause follows the colon.
+func InputName(p model.Param) string { return strings.TrimSuffix(p.Declared, ":") }

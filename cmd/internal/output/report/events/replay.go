@@ -38,7 +38,7 @@ type (
 	// A ReplayResult holds the comparison for one service or system.
 	ReplayResult struct {
 		Name        string            `json:"name"`                       // the name of the service or system
-		Kind        string            `json:"kind" schema:"kind"`         // the keyword that declares it
+		Kind        string            `json:"kind" schema:"kind"`         // the keyword that declares it, but standby for a component and quorum for a bft group
 		Predicted   ReplayPrediction  `json:"predicted"`                  // the predicted totals for the period
 		Observed    *ReplayTotals     `json:"observed" schema:"nullable"` // the observed totals; null if there are no observations
 		Certain     []ReplayOutage    `json:"certain"`                    // the outages that occur in at least 95 % of the runs

@@ -31,7 +31,7 @@ type (
 	// A storySum holds the totals of the run for one target, which is a service or system.
 	storySum struct {
 		Name     string  `json:"name"`                     // the name of the service or system
-		Kind     string  `json:"kind" schema:"kind"`       // the keyword that declares it
+		Kind     string  `json:"kind" schema:"kind"`       // the keyword that declares it, but standby for a component and quorum for a bft group
 		Outages  int     `json:"outages" schema:"count"`   // the number of outages during the run
 		Downtime float64 `json:"downtime" schema:"amount"` // the total downtime during the run, in seconds
 

@@ -22,7 +22,7 @@ func (v TargetView) SensitivityTable() layout.Block {
 		if enoughRows || negligible {
 			break
 		}
-		row := []string{s.Param.Declared, safe.Text(s.Param.Text), v.downText(s.Low), v.downText(s.High)}
+		row := []string{summary.InputName(s.Param), safe.Text(s.Param.Text), v.downText(s.Low), v.downText(s.High)}
 		t.Rows = append(t.Rows, row)
 		t.Bars = append(t.Bars, effect(s)/effect(v.Sensitivity[0]))
 	}

@@ -194,7 +194,7 @@ func (v *pageData) measuringAdvice() string {
 	if x == nil || len(x.Sensitivity) == 0 {
 		return ""
 	}
-	return "Measuring the input `" + safe.Text(x.Sensitivity[0].Param.Declared) + "` would narrow the prediction most."
+	return "Measuring the input `" + safe.Text(summary.InputName(x.Sensitivity[0].Param)) + "` would narrow the prediction most."
 }
 
 // requirementsTile returns a tile that counts the requirements. It returns false if the model has none.
