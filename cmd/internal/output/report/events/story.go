@@ -27,6 +27,8 @@ type (
 		Length     float64     `json:"length" schema:"positive"` // the simulated time that the run covers, in seconds
 		Results    []storySum  `json:"results"`                  // the totals of the run for each service or system
 		Happenings []happening `json:"happenings"`               // the events of the run, in order of time
+
+		timeline []happening // the happenings, and the lines that only pass an outage on to another cause
 	}
 	// A storySum holds the totals of the run for one target, which is a service or system.
 	storySum struct {
@@ -77,12 +79,19 @@ func NewStory(file, title string, seed uint64, run *model.Story) *Story {
 			target:   sum.Target,
 		})
 	}
+	failing := map[string]float64{} // by target
 	for _, h := range run.Happenings {
 		event := happening{Time: h.Time, Name: h.Name, Cause: h.Kind, What: h.What, Incident: h.Incident}
+		isEvent := h.Effects == nil
 		for _, e := range h.Effects {
 			event.Effects = append(event.Effects, newEffect(e))
+			isEvent = isEvent || e.Begins || e.Ended > 0 || e.Failing != failing[e.Target]
+			failing[e.Target] = e.Failing
 		}
-		s.Happenings = append(s.Happenings, event)
+		s.timeline = append(s.timeline, event)
+		if isEvent {
+			s.Happenings = append(s.Happenings, event)
+		}
 	}
 	return s
 }
@@ -213,14 +222,14 @@ func (r *Story) Text(style layout.Style) string {
 	style.WriteHeading(&b, r.Model, r.headerPhrases(), "" /* no caveat */)
 	b.WriteString("\n")
 	others := 0 // events that made no requests fail
-	for i := range r.Happenings {
-		if h := &r.Happenings[i]; h.Incident {
+	for i := range r.timeline {
+		if h := &r.timeline[i]; h.Incident {
 			h.writeText(&b, style)
 		} else {
 			others++
 		}
 	}
-	if others < len(r.Happenings) { // at least one event was printed
+	if others < len(r.timeline) { // at least one event was printed
 		b.WriteString("\n")
 	}
 	for _, text := range r.totals() {
@@ -262,8 +271,8 @@ func (h *happening) writeText(b *strings.Builder, style layout.Style) {
 // It leaves out the events that made no requests fail.
 func (r *Story) Document(int) *layout.Document {
 	t := layout.Block{Head: []string{"TIME", "EVENT", "EFFECT"}}
-	for i := range r.Happenings {
-		if h := &r.Happenings[i]; h.Incident {
+	for i := range r.timeline {
+		if h := &r.timeline[i]; h.Incident {
 			t.Rows = append(t.Rows, []string{logTime(h.Time), happeningText(h), effectsText(h)})
 		}
 	}
@@ -274,8 +283,8 @@ func (r *Story) Document(int) *layout.Document {
 // CSV returns the story as CSV, with a row for every event, including those that caused no outage.
 func (r *Story) CSV() string {
 	rows := [][]string{{"time", "name", "cause", "what", "incident", "down", "up", "failing"}}
-	for i := range r.Happenings {
-		h := &r.Happenings[i]
+	for i := range r.timeline {
+		h := &r.timeline[i]
 		incident := ""
 		if h.Incident {
 			incident = "yes"
