@@ -78,8 +78,10 @@ const coldSpare = `mission 3y
 	require s.reliability >= 99%`
 
 func TestReplicasHaveNumbersInCharts(t *testing.T) {
-	unreliableSwitch := strings.Replace(coldSpare, "97%", "60%", 1) // The first replica then has a clearly larger share.
-	g := newPlotted(t, unreliableSwitch, "s").draw(budgetKind).(*chart.Table)
+	g := newPlotted(t, `domain east { fails every 1y repair 1d }
+		domain west { fails every 30d repair 1d }
+		component cpu "Controller" { fails every 60d repair 1d }
+		service s { runs cpu x 2 in east, west }`, "s").draw(budgetKind).(*chart.Table)
 	for _, want := range []string{"Controller 1", "Controller 2"} {
 		if !slices.ContainsFunc(g.Rows, func(r chart.Row) bool { return r.Name == want }) {
 			t.Errorf("want %q among %+v", want, g.Rows)
