@@ -23,7 +23,7 @@ func lossCases() []lossCase {
 	const db = "component db { fails every life repair 1h }\n"
 	const plain = db + "component net { fails every 10d repair 1m }\nservice s { needs db, net }"
 	const pair = db + "component web { fails every 10d repair 12h }\nservice s { runs web x 2  needs db }"
-	const tolerant = db + `component web { fails every 10d repair 12h }
+	const tolerant = db + `component web { fails every 40d repair 12h }
 		service front { runs web x 2 }
 		service s { needs db  needs front tolerates 10m }`
 	const standby = db + "component spare { fails every 10d repair 1h }\nstandby pair { db, spare switch 1m }\n"
@@ -137,12 +137,13 @@ func checkCommandsOnLoss(t *testing.T) {
 	} {
 		try(command+" -o -", exit.CodeOK)
 	}
-	// These models have no ranges and no costs, and some have too few outages for a distribution.
+	// These models have no ranges and no costs, and some have too few outages for a distribution, or no repairs.
 	refusals := map[string]int{
 		"ranges":   exit.CodeInvalid,
 		"cost":     exit.CodeUndecided,
 		"downtime": exit.CodeUndecided,
 		"outages":  exit.CodeUndecided,
+		"year":     exit.CodeUndecided,
 	}
 	for _, kind := range present.PlotKinds {
 		try("plot m.nines --runs 200 -o - --kind "+kind.Name, refusals[kind.Name])
