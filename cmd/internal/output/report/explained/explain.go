@@ -72,7 +72,11 @@ func (r *Explained) Document(int) *layout.Document {
 	}
 	blocks = slices.Insert(blocks, min(1, len(blocks)), r.unmet()) // below the summary of the lead
 	misses, missValues := r.missesWithoutTables()
-	blocks = slices.Insert(blocks, 0, misses)
+	if r.Story.About(r.Story.Lead).Missed() != nil {
+		blocks = slices.Insert(blocks, 0, misses)
+	} else { // The text must not seem to be about another service.
+		blocks = slices.Insert(blocks, min(1, len(blocks)), misses)
+	}
 	values = append(values, missValues...)
 	blocks = append(blocks, r.calls(), r.detectors(), r.notShown(hidden))
 	notes := shown.explanationNotes(hidden, values, missing)
