@@ -166,8 +166,10 @@ func TestTracedRequests(t *testing.T) {
 	}{
 		{"repeated calls", "none", []string{"100 web(a, a, a, a, a(db))"}, "needs db  "},
 		{"a timer without kinds", "none", []string{"100 web(a)", "100 web", "200 timer: web"}, "needs a hits 50%"},
-		{"a timer", "all", []string{"90 web(a)", "10 web(a(db))", "100 timer: web(a(db))"}, "needs db hits 10%"},
-		{"probes", "all", []string{"50 web(a)", "50 web", "200 GET /healthz: web(a)"}, "needs a hits 50%"},
+		{"a timer", "all", []string{"90 web", "10 web(a)", "100 timer: web(a)"}, "needs a hits 10%"},
+		{"probes", "all", []string{"50 web(a)", "50 web", "200 GET /healthz: web"}, "needs a hits 50%"},
+		{"only a doubtful path", "all", []string{"90 GET /status: web", "10 GET /status: web(a)"}, "needs a hits 10%"},
+		{"a gateway's methods", "client", []string{"90 List: gate(a)", "10 Pay: gate(a(db))"}, "needs db hits 10%"},
 		{"a gateway", "client", []string{"50 gate(a, b)", "50 gate(a)"}, "needs b hits 50%"},
 		{"routes", "all", []string{"60 web(a(db))", "40 web(b(db))"}, "needs mix(60% a, 40% b)  "},
 		{"together", "all", []string{"50 web(a(db), b(db))", "50 web"}, "needs (a and b) hits 50%"},
@@ -186,6 +188,21 @@ func TestTracedRequests(t *testing.T) {
 				t.Errorf("an update changes it: %q", changes)
 			}
 		})
+	}
+}
+
+// TestOtherWork checks the work that is not for users: it counts as requests of the services that it calls.
+func TestOtherWork(t *testing.T) {
+	users := []string{"90 web(a)", "10 web(a(db))"}
+	for _, c := range []struct{ kinds, other, want string }{
+		{"all", "400 timer: web(a(db))", "needs db  "},
+		{"all", "100 GET /healthz: a(db)", "needs db hits 55%"},
+		{"client", "1 timer: job(a(db))", "needs db hits 11%"},
+	} {
+		text := draft.New(record(c.kinds, append(users, c.other)...).topology(t))
+		if !strings.Contains(string(text), c.want) {
+			t.Errorf("with %s, there is no %q in\n%s", c.other, c.want, text)
+		}
 	}
 }
 
@@ -248,7 +265,9 @@ func TestRandomTraces(t *testing.T) {
 					r.add(100*random.IntN(2), "forward", parseTree(entry+"(s0)"))
 					r.add(100*random.IntN(2), "POST /kyc/liveness", parseTree(entry+"(s1)"))
 				}
-				r.add(100*random.IntN(2), "timer", randomTree(random, entry, services-2, services))
+				if kinds != "client" { // To its callees, the timer of a gateway is just another of its methods.
+					r.add(100*random.IntN(2), "timer", randomTree(random, entry, services-2, services))
+				}
 			}
 			top := r.topology(t)
 			first := draft.New(top)

@@ -25,6 +25,9 @@ var (
 	probers   = []string{"kube-probe/", "elb-healthchecker/", "googlehc/", "envoy/hc", "consul health check"}
 	probePath = regexp.MustCompile(`^health([-_]?check)?$|(^|/)(healthz|livez|readyz)$|^actuator/health|grpc\.health\.`)
 
+	// healthPath matches the other paths of health checks, but not one such as "health-plans".
+	healthPath = regexp.MustCompile(`(^|[/._])health([-_]?check|y|z)?($|[/.])`)
+
 	// probeWords suggest a probe or a scrape, if they begin a word of the user agent or end a fixed path.
 	probeWords = strings.Fields(`alive exporter health heartbeat live liveness metrics monitor ping probe prometheus
 		readiness ready status up`)
@@ -90,7 +93,8 @@ func probeAt(path string) probeKind {
 	switch {
 	case (isHealth || strings.HasSuffix(path, "z")) && probePath.MatchString(path): // The first tests only save time.
 		return certainProbe
-	case isHealth || slices.Contains(probeWords, strings.TrimLeft(last, "_")) && !idInPath.MatchString(path):
+	case isHealth && healthPath.MatchString(path),
+		slices.Contains(probeWords, strings.TrimLeft(last, "_")) && !idInPath.MatchString(path):
 		return possibleProbe
 	}
 	return noProbe
@@ -99,11 +103,11 @@ func probeAt(path string) probeKind {
 // idInPath matches a path such as "orders/7/status" or "orders/{id}/status".
 var idInPath = regexp.MustCompile(`/[0-9{:<]`)
 
-// markForwardedProbes makes a possibleProbe of each span that waits for a probe. It may belong to a proxy that forwards
-// the probe, but also to a user's request that checks a dependency. The store must be sorted.
+// markForwardedProbes makes a possibleProbe of each span that waits for a certainProbe. It may belong to a proxy that
+// forwards the probe, but also to a user's request that checks a dependency. The store must be sorted.
 func (s *spanStore) markForwardedProbes() {
 	for x := range s.all {
-		if x.probe == noProbe {
+		if x.probe != certainProbe {
 			continue
 		}
 		parent := s.parentOf(x)

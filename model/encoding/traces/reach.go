@@ -16,7 +16,7 @@ const (
 	// These thresholds are not derived.
 	reachError  = 0.02  // shares are raised if a service misses more of an entry's requests
 	raisedError = 0.002 // and then until it misses no more than this
-	minDirect   = 10    // a service that others call is no entry for fewer requests of its own
+	minDirect   = 10    // fewer requests make no entry of a service that others call, or that has no server spans
 )
 
 // A sample has a bit for each simulated request.
@@ -108,26 +108,31 @@ func modelReach(entry *node) map[*node]float64 {
 // entry, the largest share counts.
 func tracedReach(nodes []*node, nodeOf func(origin) *node) map[*node]map[*node]float64 {
 	traced := map[*node]map[*node]float64{}
+	requests := map[*node]requestSet{} // by entry
 	for _, n := range nodes {
 		var arrived requestSet
 		for _, e := range n.callers {
 			arrived = arrived.withAll(e.madeBy)
 		}
-		arrived.compact()
+		arrived = arrived.withPooled()
 		for from, ids := range arrived {
 			entry := nodeOf(from)
 			if entry == nil || from.kind == background || from.onlyDoubtful {
 				continue
 			}
+			if requests[entry] == nil {
+				requests[entry] = entry.requests.withPooled()
+			}
 			// An export cuts off some traces, whose rest then seems to begin in the middle of the system.
-			all := len(entry.requests[from])
-			if all == 0 || entry.callers != nil && (all < minDirect || !entry.isEntry && from.kind != byOperation) {
+			all := len(requests[entry][from])
+			isInside := entry.callers != nil && !entry.isEntry && from.kind == allRequests
+			if all == 0 || isInside || all < minDirect && (entry.callers != nil || from.kind == pooled) {
 				continue
 			}
 			if traced[entry] == nil {
 				traced[entry] = map[*node]float64{}
 			}
-			fewest := max(entry.requests.fewest(from, arrived), len(ids))
+			fewest := max(requests[entry].fewest(from, arrived), len(ids))
 			traced[entry][n] = max(traced[entry][n], float64(len(ids))/float64(fewest))
 		}
 	}

@@ -30,10 +30,21 @@ func (o origin) doubtful() origin {
 type originKind uint8
 
 const (
-	allRequests originKind = iota // all that the service got from outside
-	byOperation                   // some of them, if their spans do not tell them from background work
-	background                    // the work of the service for which no user waits
+	allRequests  originKind = iota // all that the service got from outside
+	byOperation                    // some of them, if their spans do not tell them from background work
+	pooled                         // all those of the kind byOperation, for a service that they reach through its server spans
+	background                     // the work of the service for which no user waits
+	healthChecks                   // certain probes, of whatever service
 )
+
+// pooled returns o without its operation.
+func (o origin) pooled() origin {
+	if o.kind == byOperation {
+		o.kind = pooled
+		o.operation = 0
+	}
+	return o
+}
 
 // A requestSet lists requests, possibly several times, by their origin. To save memory, it has only 32 bits of each ID.
 // Among a million requests, that merges about one in 10,000 with another.
@@ -56,6 +67,18 @@ func (set requestSet) withAll(other requestSet) requestSet {
 	return set
 }
 
+// withPooled returns the set with its requests of the kind byOperation listed again, as pooled ones.
+func (set requestSet) withPooled() requestSet {
+	all := requestSet{}.withAll(set)
+	for from, ids := range set {
+		if from.kind == byOperation {
+			all = all.with(from.pooled(), ids...)
+		}
+	}
+	all.compact()
+	return all
+}
+
 // compact sorts the requests of each origin, and removes their repetitions.
 func (set requestSet) compact() {
 	for from, ids := range set {
@@ -75,9 +98,13 @@ func (set requestSet) total() (n int) {
 }
 
 // fewest returns the number of requests from an origin that gives the largest share to some of them. Of those that may be
-// probes, it counts only the ones that are among these.
+// probes, it counts only the ones that are among these, unless there are no others.
 func (set requestSet) fewest(from origin, some requestSet) int {
-	return len(set[from]) - len(set[from.doubtful()]) + len(some[from.doubtful()])
+	certain := len(set[from]) - len(set[from.doubtful()])
+	if certain == 0 {
+		return len(set[from])
+	}
+	return certain + len(some[from.doubtful()])
 }
 
 // A request is what one outermost span waits for. A model needs a dependency only once, so all its calls to one service
@@ -87,6 +114,15 @@ type request struct {
 	id         uint32
 	isDoubtful bool // it may be a probe
 	isCut      bool // the export lacks its outermost span
+}
+
+// seenBy returns r as a request to the service with the profile p. Server spans show the requests of that service, so
+// there is no timer to tell from them.
+func (r request) seenBy(p *profile) request {
+	if p.serves {
+		r.origin = r.pooled()
+	}
+	return r
 }
 
 // add returns the set with a further request.
@@ -153,7 +189,7 @@ func (s *spanStore) requestOf(x *spanRecord) request {
 // requestAt returns the request whose outermost span is x. hasParent says whether x names a parent all the same.
 func (s *spanStore) requestAt(x *spanRecord, hasParent bool) request {
 	if x.probe == certainProbe {
-		return request{}
+		return request{origin: origin{kind: healthChecks}, id: uint32(x.id)}
 	}
 	p := s.profiles[x.service]
 	r := request{origin: origin{service: s.names[x.service]}, id: uint32(x.id), isDoubtful: x.probe == possibleProbe}
@@ -178,7 +214,9 @@ func (s *spanStore) requestAt(x *spanRecord, hasParent bool) request {
 func (c *call) addRequest(r request, caller string) {
 	if r.isCut && (r.service == caller || r.service == "") {
 		c.detached++
-		return
+	} else if r.kind == healthChecks {
+		c.madeBy = c.madeBy.with(r.origin, r.id)
+	} else {
+		c.madeBy = c.madeBy.add(r)
 	}
-	c.madeBy = c.madeBy.add(r)
 }

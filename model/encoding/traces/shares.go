@@ -2,6 +2,7 @@ package traces
 
 import (
 	"maps"
+	"slices"
 
 	"nines/model/encoding/topology"
 )
@@ -43,28 +44,28 @@ func (r *decoder) findShares() {
 	}
 }
 
-// dropBackground removes from the requests of each service the background work of other services, and its own. That work
-// stays where it is all that shows how its service reaches the other one, because the model then takes it for requests.
+// dropBackground removes the background work of each service from its requests, unless it has no others. For the
+// services that it calls, that work is requests like any other.
 func (r *decoder) dropBackground() {
-	for _, requests := range r.requests {
-		maps.DeleteFunc(requests, func(from origin, _ []uint32) bool {
+	for service, requests := range r.requests {
+		isOwnWork := func(from origin, _ []uint32) bool {
+			return from.kind == background && r.serviceNames[from.service] == service
+		}
+		for from := range requests {
 			if from.kind != background {
-				return false
+				maps.DeleteFunc(requests, isOwnWork)
+				break
 			}
-			for users := range r.requests[r.serviceNames[from.service]] {
-				if users.kind != background && requests[users] != nil {
-					return true
-				}
-			}
-			return false
-		})
+		}
 		requests.compact()
 	}
 }
 
 // share returns the share of the client's requests that make the call c at least once, or 0 if it is unknown. If the
 // origins of these requests have different shares, the largest counts, so that none of them looks better than it is.
+// A health check that makes the call counts too, because its failure can take the service out.
 func (c *call) share(requests requestSet) float64 {
+	checks := len(slices.Compact(slices.Sorted(slices.Values(c.madeBy[origin{kind: healthChecks}]))))
 	maps.DeleteFunc(c.madeBy, func(from origin, _ []uint32) bool { return requests[from] == nil })
 	attached := c.madeBy.total()
 	c.madeBy.compact()
@@ -72,7 +73,7 @@ func (c *call) share(requests requestSet) float64 {
 	if all < minRequests || float64(c.detached) > maxDetached*float64(attached) {
 		return 0
 	}
-	share := float64(c.madeBy.total()) / float64(all)
+	share := float64(c.madeBy.total()+checks) / float64(all+checks)
 	for from, ids := range c.madeBy {
 		if from.onlyDoubtful {
 			continue

@@ -424,7 +424,7 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 			continue
 		}
 		request := s.requestOf(child)
-		r.requests[service] = r.requests[service].add(request)
+		r.requests[service] = r.requests[service].add(request.seenBy(s.profiles[child.service]))
 		if parent == nil && child.parent == noID && child.kind == server && service != "" {
 			c := r.callBetween(at, untracedUser, service)
 			c.countSpan(child.failed)
@@ -445,7 +445,7 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 		c.countSpan(child.failed)
 		if child.kind != consumer {
 			c.direct = true // without a message broker
-			c.addRequest(request, caller)
+			c.addRequest(request.seenBy(s.profiles[parent.service]), caller)
 		}
 
 		// If the client span names the address that it called, remember which service answered there.
@@ -482,7 +482,7 @@ func (s *spanStore) countUnanswered(r *decoder, at model.Pos, answered map[uint6
 			c.countSpan(x.failed)
 			if x.kind != producer {
 				c.direct = true
-				c.addRequest(s.requestOf(x), service)
+				c.addRequest(s.requestOf(x).seenBy(s.profiles[x.service]), service)
 			}
 		}
 	}
