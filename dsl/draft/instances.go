@@ -252,13 +252,14 @@ func (d *drafter) commonFailures(s *topology.Service) string {
 	return text
 }
 
-// failoverTime returns the model text for the time that a failover of the primary of s takes.
+// failoverTime returns the model text for the time that a failover of the primary of s takes. The detection time in the
+// files can only lengthen the guess.
 func (d *drafter) failoverTime(s *topology.Service) string {
 	if s.DownAfter == 0 {
 		return d.param("failover")
 	}
 	const promotion = "5s" // a guess for the election and for the clients to follow
-	return plainDecimal(s.DownAfter) + "s + " + promotion
+	return fmt.Sprintf("max(%s, %ss + %s)", d.param("failover"), plainDecimal(s.DownAfter), promotion)
 }
 
 // deployOutage returns the `fails` line for a service whose deploys stop all its replicas. The outage occurs at the

@@ -28,18 +28,19 @@ func isGeneralDatabase(s *topology.Service) bool {
 	return s.IsDatabase() && familyOf(s) != "Elasticsearch"
 }
 
-// storeTest returns the test for the stores to which a setting can lead, or nil if its name suggests no store. MYSQL_URL
-// needs that software or a compatible one, while DATABASE_URL can lead to any general database.
-func storeTest(setting string) func(*topology.Service) bool {
+// namedFamily returns the family of the store's software that a setting such as MYSQL_URL names, or "".
+func namedFamily(setting string) string {
 	for _, word := range slices.Concat(topology.Words(setting), strings.Fields(setting)) {
 		if software := topology.SoftwareOf(word, ""); software.Store && software.Title != "" {
-			return func(s *topology.Service) bool { return familyOf(s) == family(software.Title) }
+			return family(software.Title)
 		}
 	}
-	if hasWord(setting, (*topology.Service).IsDatabase) {
-		return isGeneralDatabase
-	}
-	return nil
+	return ""
+}
+
+// suggestsStore reports whether a setting is named after a store, as MYSQL_URL and DATABASE_URL are.
+func suggestsStore(setting string) bool {
+	return namedFamily(setting) != "" || hasWord(setting, (*topology.Service).IsDatabase)
 }
 
 // withHiddenStores returns t with an unconfirmed call in place of each question about a setting that can lead to only one
@@ -52,9 +53,13 @@ func (u *update) withHiddenStores(t *topology.Topology, o *outline) (_ *topology
 	// A setting that names no store counts only where a service would otherwise get the placeholder.
 	hints := o.databaseHints(nil, true)
 	forPlaceholder := len(hints)
+	isNamed := map[string]bool{} // by family
 	for _, q := range t.Questions {
-		if q.Service != "" && storeTest(q.Subject) != nil {
+		if q.Service != "" && suggestsStore(q.Subject) {
 			hints = append(hints, databaseHint{Question: q, caller: o.nameOf(q.Service)})
+		}
+		if named := namedFamily(q.Subject); named != "" && q.Kind == topology.UnknownSetting && !q.IsReadable {
+			isNamed[named] = true
 		}
 	}
 	if hints == nil {
@@ -74,9 +79,10 @@ func (u *update) withHiddenStores(t *topology.Topology, o *outline) (_ *topology
 		}
 	}
 	for i, hint := range hints {
-		fits := storeTest(hint.Subject)
-		if fits == nil {
-			fits = isGeneralDatabase
+		// MYSQL_URL needs that software or a compatible one. DATABASE_URL can lead to any database that no setting names.
+		fits := func(s *topology.Service) bool { return isGeneralDatabase(s) && !isNamed[familyOf(s)] }
+		if named := namedFamily(hint.Subject); named != "" {
+			fits = func(s *topology.Service) bool { return familyOf(s) == named }
 		}
 		stores := slices.DeleteFunc(slices.Clone(uncalled), func(s *topology.Service) bool { return !fits(s) })
 		caller := byName[hint.caller]
@@ -207,6 +213,11 @@ func (u *update) withoutPlaceholder(text []byte) []byte {
 	for _, c := range next.file.Comments {
 		if m := leadingMarker(c.Text); m.tag == tagSettings && strings.HasPrefix(m.value, unknownDatabase+";") {
 			next.removeComment(c)
+		}
+	}
+	for _, c := range next.notes() {
+		if at := strings.Index(c.Text, " "+unknownDatabase+" is "); at >= 0 { // The rest of its question may stay open.
+			next.deleteBytes(c.Pos.Offset+at, c.EndPos.Offset)
 		}
 	}
 	u.removedClauses = true

@@ -68,7 +68,7 @@ func TestEditedPlaceholderOutlivesItsHint(t *testing.T) {
 	for repair, isKept := range map[string]bool{"1h": false, "7h": true} {
 		text := strings.Replace(string(draft.New(earlier)), "managed repair 1h", "managed repair "+repair, 1)
 		updated, _ := draft.Update([]byte(text), decodeServices(t, services))
-		if strings.Contains(string(updated), "needs unknown-database") != isKept {
+		if strings.Contains(string(updated), "unknown-database") != isKept {
 			t.Errorf("with repair %s:\n%s", repair, updated)
 		}
 	}
@@ -96,6 +96,16 @@ func TestHiddenAddressSkipsOtherStores(t *testing.T) {
 --- {apiVersion: v1, kind: Service, metadata: {name: pg}, spec: {selector: {app: pg}}}`)})
 	if text := string(draft.New(top)); !strings.Contains(text, "needs unknown-database") {
 		t.Errorf("web gets the database of Grafana:\n%s", text)
+	}
+}
+
+// TestNamedStoreIsTaken checks that a general setting does not lead to the store that another setting names.
+func TestNamedStoreIsTaken(t *testing.T) {
+	text := string(draft.New(decodeServices(t, `
+  web: {image: web, ports: ["80:80"], environment: [DATABASE_URL, MONGO_URL]}
+  docs: {image: mongo}`)))
+	if !strings.Contains(text, "needs docs") || !strings.Contains(text, "needs unknown-database") {
+		t.Errorf("got\n%s", text)
 	}
 }
 
@@ -138,5 +148,9 @@ func TestAdviceKeepsTheFailover(t *testing.T) {
 	updated, _ := draft.Update(text, decodeServices(t, services+", REDIS_SENTINEL_DOWN_AFTER_MILLISECONDS=5000]}"))
 	if string(updated) != string(text) || !strings.Contains(string(text), "repair failover") {
 		t.Errorf("got\n%s", updated)
+	}
+	updated, _ = draft.Update(text, decodeServices(t, services+", REDIS_SENTINEL_DOWN_AFTER_MILLISECONDS=60000]}"))
+	if !strings.Contains(string(updated), "repair max(failover, 60s + 5s)") || !strings.Contains(string(updated), "param failover") {
+		t.Errorf("a slow detection is missing, or the param that scripts may set:\n%s", updated)
 	}
 }
