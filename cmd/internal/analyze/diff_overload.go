@@ -54,6 +54,10 @@ func (v *Version) outlineAt(ctx context.Context, name string, share float64) *ju
 	if outline == nil {
 		return nil
 	}
-	singles := func(string) []model.Single { return outline.Singles }
-	return &judge.Version{System: &sys, Explanations: []model.Explanation{*outline}, Outline: singles}
+	return &judge.Version{
+		System:       &sys,
+		Explanations: []model.Explanation{*outline},
+		Outline:      func(string) []model.Single { return outline.Singles },
+		Causes:       func(string) *model.Result { return v.causes(ctx, &sys, name) },
+	}
 }

@@ -258,6 +258,39 @@ func TestSwapsWithErrorsAreJudgedAlone(t *testing.T) {
 	expectCondition(t, lossy+"service shop { needs vm }", moved, single, true)
 }
 
+// TestMaskedErrorsPayNothing swaps a dependency whose errors reach few requests for one with far more downtime.
+func TestMaskedErrorsPayNothing(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const parts = "component pg { fails every 100d repair 1h }\ncomponent c { fails every 100d repair 1m errors 2% }\n"
+	const worse = "component my { fails every 100d repair 20h }\nservice shop { needs my }"
+	uses := []string{"runs c x 3 retry 2", "needs c else pg", "needs c hits 1%", "needs mix(1% c, 99% pg)", "needs any of c x 2"}
+	for _, use := range uses[:modeltest.Cases(1, len(uses))] {
+		better := parts + "service data { needs pg " + use + " }\nservice shop { needs data }"
+		expectCondition(t, better, worse, single, true)
+		expectCondition(t, worse, better, single, false)
+	}
+}
+
+// TestLongTurnsCountMore swaps a service for a standby whose worse member is nearly always active, or hardly ever.
+func TestLongTurnsCountMore(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const parts = `
+		component p { fails every 100d repair 6h }
+		component q { fails every 100d repair 10h }
+		component first { fails every %s repair 1m }
+		component second { fails every %s repair 1m }`
+	const plain = parts + `
+		service o { needs second needs p hits 10%% up at 50%% }
+		service shop { needs o }`
+	const standby = parts + `
+		service a { needs first up at 50%% }
+		service b { needs second needs q hits 10%% up at 50%% }
+		standby site { a, b switch 1s }
+		service shop { needs site }`
+	expectCondition(t, fmt.Sprintf(plain, "10d", "10y"), fmt.Sprintf(standby, "10d", "10y"), single, true)
+	expectCondition(t, fmt.Sprintf(plain, "10y", "10d"), fmt.Sprintf(standby, "10y", "10d"), single, false)
+}
+
 // TestSwapsArePaidByMaintenance swaps a server for one with slower repairs, whose maintenance ends with it.
 func TestSwapsArePaidByMaintenance(t *testing.T) {
 	modeltest.SkipUnlessLong(t)

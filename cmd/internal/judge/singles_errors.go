@@ -13,42 +13,45 @@ import (
 // An errorSource is a dependency that fails some requests at random.
 type errorSource struct {
 	callee string
-	rate   float64         // the share of the tries that fail
+	rate   float64 // the share of the tries that fail
+	retry  int
 	price  float64         // its part of the unavailability of the target
 	owners map[string]bool // the names of the points that it comes and goes with
 }
 
-// errorSources returns the sources of random errors in both versions. Their prices come from the causes of downtime if
-// both versions have those, and otherwise from their rates.
+// errorSources returns the sources of random errors in both versions. They get prices only if they differ, because the
+// causes of downtime take time to find.
 func (s succession) errorSources() (was, is []errorSource) {
 	was = s.before.errorSources(s.was.Target, s.after, s.is.Target)
 	is = s.after.errorSources(s.is.Target, s.before, s.was.Target)
-	oldPrices, prices := s.before.errorPrices(s.was.Target), s.after.errorPrices(s.is.Target)
-	if oldPrices != nil && prices != nil {
-		for i := range was {
-			was[i].price = oldPrices[was[i].callee]
-		}
-		for i := range is {
-			is[i].price = prices[is[i].callee]
-		}
+	isSame := func(a, b errorSource) bool { return a.callee == b.callee && a.rate == b.rate && a.retry == b.retry }
+	if !slices.EqualFunc(was, is, isSame) {
+		s.before.priceErrors(was, s.was.Target)
+		s.after.priceErrors(is, s.is.Target)
 	}
 	return was, is
 }
 
-// errorPrices returns the unavailability of t that the errors of each callee cause, or nil if that is unknown.
-func (c *catalog) errorPrices(t model.Target) priceList {
-	result := c.Result(t.Name)
-	down, _ := c.ValueOf(t.Name, model.Unavailability)
-	if result == nil || result.Budget == nil || down == nil {
-		return nil
+// priceErrors sets the prices of the sources from the causes of downtime of t, or to NaN if these are unknown.
+func (c *catalog) priceErrors(sources []errorSource, t model.Target) {
+	if sources == nil {
+		return
 	}
-	prices := priceList{}
-	for _, cost := range result.Budget {
-		if cost.Cause == "errors" {
-			prices[cost.Name] += cost.Share * down.Value
+	down := math.NaN()
+	shares := map[string]float64{} // by callee
+	if result := c.Causes(t.Name); result != nil && result.Budget != nil {
+		if value, known := result.Find(model.Unavailability); known {
+			down = value.Value
+		}
+		for _, cost := range result.Budget {
+			if cost.Cause == "errors" {
+				shares[cost.Name] += cost.Share
+			}
 		}
 	}
-	return prices
+	for i := range sources {
+		sources[i].price = shares[sources[i].callee] * down
+	}
 }
 
 // errorSources returns the sources of the random errors of t, one for each callee. The errors of a callee that both
@@ -84,7 +87,7 @@ func (c *catalog) errorSources(t model.Target, other *catalog, otherTarget model
 		}
 		e := &sources[i]
 		e.rate = max(e.rate, call.Errors.P)
-		e.price = max(e.price, math.Pow(call.Errors.P, float64(call.Retry+1)))
+		e.retry = max(e.retry, call.Retry)
 		for _, part := range sys.Inside(node) {
 			if p := &sys.Parts[part]; !isInBoth[callee] || p.Group == callee {
 				e.owners[p.Name] = true

@@ -18,6 +18,10 @@ type Version struct {
 
 	// Outline returns the single points of failure of a target with their rough probabilities. It may be nil.
 	Outline func(target string) []model.Single
+
+	// Causes returns a result of a target with its causes of downtime, or nil if they are unknown. It is set
+	// with Explanations.
+	Causes func(target string) *model.Result
 }
 
 // Result returns the result of the named target, or nil if there is none.
