@@ -231,6 +231,18 @@ func TestNoWholePlan(t *testing.T) {
 	}
 }
 
+// TestSpareJoinsPool checks that a pool of named servers can grow, because its members have no votes.
+func TestSpareJoinsPool(t *testing.T) {
+	pool := saveModel(t, `
+		component a { fails every 30d repair 1h }
+		component b { fails every 30d repair 1h }
+		component c { fails every 30d repair 1h }
+		service shop { runs 2 of (a, b, c) }`)
+	if code, out, _ := run("improve", pool, "--to", "99.9999%", "--keep", "b", "--keep", "c"); code != 0 {
+		t.Errorf("got\n%s", out)
+	}
+}
+
 // TestSpareNeverBeatsPerfection compares each spare or fallback with the same component that never fails. A spare with a
 // vote of its own would be better.
 func TestSpareNeverBeatsPerfection(t *testing.T) {
