@@ -298,6 +298,7 @@ func (f *Files) decodeOpenPSA(_ context.Context, paths []string, v compiled.Vari
 	for _, file := range paths {
 		given = append(given, openpsa.File{Name: file, Data: f.Texts[file]})
 	}
+	f.used[paths[0]] = map[string]bool{}
 	// openIncluded reads a file that another one includes. It prefers the files that the user gave.
 	openIncluded := func(from, name string) (openpsa.File, error) {
 		location := filepath.Join(filepath.Dir(from), name)
@@ -307,6 +308,9 @@ func (f *Files) decodeOpenPSA(_ context.Context, paths []string, v compiled.Vari
 			}
 		}
 		file, err := f.OpenUsed(from, name)
+		if err == nil {
+			f.used[paths[0]][file.Name] = true
+		}
 		return openpsa.File{Name: location, Data: file.Text}, err
 	}
 	return openpsa.Decode(openpsa.Options{Mission: v.Mission, Open: openIncluded}, given...)
