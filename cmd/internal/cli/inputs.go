@@ -17,7 +17,7 @@ func (p *Program) Load(files []string, f *ModelFlags) (*analyze.Analyzer, error)
 	if err != nil {
 		return nil, err
 	}
-	if f.Components && m.Source != nil && m.System != nil && len(m.System.Targets) == 0 {
+	if f.Components && m.Source != nil && m.System != nil && m.HasOnlyComponents() {
 		variant := m.Variant
 		variant.Components = true
 		m = m.Compile(p.Ctx, variant)

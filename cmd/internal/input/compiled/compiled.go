@@ -87,7 +87,7 @@ func (m Model) Compile(ctx context.Context, v Variant) *Model {
 	if m.System == nil {
 		return &m
 	}
-	if v.Components && len(m.System.Targets) == 0 {
+	if v.Components && m.HasOnlyComponents() {
 		m.addComponentTargets(ctx)
 	}
 	m.addOutside(m.System)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
 )
@@ -12,31 +13,44 @@ import (
 // maxListedCopies is the number of components beyond which only the first member of an array gets a result.
 const maxListedCopies = 100
 
-// addComponentTargets compiles m again, with a system for each component that has the name of that component. It does
-// nothing if there is none, or if that fails.
+// HasOnlyComponents reports whether m.System has no targets, apart from those of the requirements on its components.
+func (m *Model) HasOnlyComponents() bool {
+	sys := m.System
+	return !slices.ContainsFunc(sys.Targets, func(t model.Target) bool {
+		name := model.ParseName(t.Name).Declared
+		return !summary.IsComponent(sys, name) || sys.ProtectionOf(name) != nil
+	})
+}
+
+// addComponentTargets compiles m again, with a system for each component without results that has the name of that
+// component. It does nothing if there is none, or if that fails.
 func (m *Model) addComponentTargets(ctx context.Context) {
 	text := slices.Clone(m.Text())
 	components := map[string]model.Part{} // by the name of its system
 	isListed := map[string]bool{}
 	for _, p := range m.System.Parts {
 		isSurplusCopy := isListed[model.Unindexed(p.Name)] && len(components) >= maxListedCopies
-		if p.Kind == model.Component && !isSurplusCopy {
+		if p.Kind == model.Component && !isSurplusCopy && !summary.IsComponent(m.System, p.Name) {
 			isListed[model.Unindexed(p.Name)] = true
 			name := fmt.Sprintf("only-component-%d", len(components))
 			components[name] = p
 			text = fmt.Appendf(text, "\nsystem %s = %s", name, p.Name)
 		}
 	}
+	if len(components) == 0 {
+		return
+	}
 	sys, diagnostics := dsl.Parse(m.Paths[0], text).Load(m.options(ctx))
-	if sys == nil || len(sys.Targets) == 0 {
+	if sys == nil {
 		return
 	}
 	for i := range sys.Targets {
 		t := &sys.Targets[i]
-		p := components[t.Name]
-		t.Name = p.Name
-		t.Title = p.Title
-		t.Pos = p.Pos
+		if p, isAdded := components[t.Name]; isAdded {
+			t.Name = p.Name
+			t.Title = p.Title
+			t.Pos = p.Pos
+		}
 	}
 	m.System = sys
 	m.Diagnostics = diagnostics
