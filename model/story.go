@@ -212,8 +212,14 @@ func (c *Coupled) memberName(g int, member uint16) string {
 	if m := c.members[g][member]; m.part != None {
 		return c.System.Parts[c.Parts[m.part]].Name
 	}
+	group := c.groupNode(g)
+	if group.IsRoute() && member == 0 {
+		return ParseName(group.Name).Declared
+	} else if group.IsRoute() {
+		return "the other members"
+	}
 	// The member is a whole service, so use the name of its node.
-	return c.System.Nodes[c.groupNode(g).Children[member]].Name
+	return c.System.Nodes[group.Children[member]].Name
 }
 
 // TellTurn describes how part i (a position in c.Parts) joins or leaves the queue for a repairer between old and s,

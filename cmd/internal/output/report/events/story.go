@@ -283,8 +283,8 @@ func (r *Story) Document(int) *layout.Document {
 // CSV returns the story as CSV, with a row for every event, including those that caused no outage.
 func (r *Story) CSV() string {
 	rows := [][]string{{"time", "name", "cause", "what", "incident", "down", "up", "failing"}}
-	for i := range r.timeline {
-		h := &r.timeline[i]
+	for i := range r.Happenings {
+		h := &r.Happenings[i]
 		incident := ""
 		if h.Incident {
 			incident = "yes"
