@@ -196,8 +196,9 @@ func TestOtherWork(t *testing.T) {
 	users := []string{"90 web(a)", "10 web(a(db))"}
 	for _, c := range []struct{ kinds, other, want string }{
 		{"all", "400 timer: web(a(db))", "needs db  "},
-		{"all", "100 GET /healthz: a(db)", "needs db hits 55%"},
-		{"client", "1 timer: job(a(db))", "needs db hits 11%"},
+		{"all", "100 GET /healthz: a(db)", "needs db  "},
+		{"all", "100 GET /healthz: web(a(db))", "needs db hits 55%"},
+		{"client", "12 timer: job(a(db))", "needs db hits 20%"},
 	} {
 		text := draft.New(record(c.kinds, append(users, c.other)...).topology(t))
 		if !strings.Contains(string(text), c.want) {
@@ -267,6 +268,8 @@ func TestRandomTraces(t *testing.T) {
 				}
 				if kinds != "client" { // To its callees, the timer of a gateway is just another of its methods.
 					r.add(100*random.IntN(2), "timer", randomTree(random, entry, services-2, services))
+				} else if few := 100 - r.requests[entry]; few > 0 { // With fewer requests, it could be a job.
+					r.add(few, "GET /0", parseTree(entry+"(s0)"))
 				}
 			}
 			top := r.topology(t)

@@ -209,14 +209,12 @@ func (c *catalog) exposures(t model.Target) func(name string) float64 {
 		shares := map[string]float64{}
 		known[node] = shares
 		n := &c.System.Nodes[node]
-		var turns []float64
-		if takesTurns(node) {
-			turns = c.turns(n)
-		}
-		for i, child := range n.Children {
+		turn := float64(max(n.K, 1)) / float64(len(n.Children))
+		isStandby := takesTurns(node)
+		for _, child := range n.Children {
 			for name, share := range below(child) {
-				if turns != nil {
-					share = min(shares[name]+turns[i]*share, 1)
+				if isStandby {
+					share = min(shares[name]+turn*share, 1)
 				}
 				shares[name] = max(shares[name], share)
 			}
@@ -230,29 +228,6 @@ func (c *catalog) exposures(t model.Target) func(name string) float64 {
 		below(t.Node)
 	}
 	return func(name string) float64 { return cmp.Or(known[t.Node][name], 1) }
-}
-
-// turns returns the share of the time in which each member of a standby is active. A turn lasts until the member fails.
-// If the results lack that time for any member, all turns are equal.
-func (c *catalog) turns(standby *model.Node) []float64 {
-	const forever = 1e30 // seconds
-	var turns []float64
-	for _, member := range standby.Children {
-		mttf, _ := c.ValueOf(c.System.NameOf(member), model.MTTF)
-		if mttf == nil || mttf.Value == 0 {
-			turns = slices.Repeat([]float64{1}, len(standby.Children))
-			break
-		}
-		turns = append(turns, min(mttf.Value, forever))
-	}
-	round := 0.0
-	for _, turn := range turns {
-		round += turn
-	}
-	for i := range turns {
-		turns[i] *= float64(max(standby.K, 1)) / round
-	}
-	return turns
 }
 
 // qualifiers matches the owners before a name, as in "shop[1].web.".

@@ -197,7 +197,7 @@ func (n *node) findMix(edges []*edge) *choice {
 func (n *node) observe(edges []*edge) (observed distribution) {
 	counts := map[callSet]int{}
 	for from, ids := range n.requests {
-		if from.onlyDoubtful {
+		if !from.counts() {
 			continue
 		}
 		sets := make([]callSet, len(ids))

@@ -93,9 +93,10 @@ func probeAt(path string) probeKind {
 	switch {
 	case (isHealth || strings.HasSuffix(path, "z")) && probePath.MatchString(path): // The first tests only save time.
 		return certainProbe
-	case isHealth && healthPath.MatchString(path),
-		slices.Contains(probeWords, strings.TrimLeft(last, "_")) && !idInPath.MatchString(path):
-		return possibleProbe
+	case isHealth && healthPath.MatchString(path), slices.Contains(probeWords, strings.TrimLeft(last, "_")):
+		if !idInPath.MatchString(path) {
+			return possibleProbe
+		}
 	}
 	return noProbe
 }
@@ -103,11 +104,11 @@ func probeAt(path string) probeKind {
 // idInPath matches a path such as "orders/7/status" or "orders/{id}/status".
 var idInPath = regexp.MustCompile(`/[0-9{:<]`)
 
-// markForwardedProbes makes a possibleProbe of each span that waits for a certainProbe. It may belong to a proxy that
-// forwards the probe, but also to a user's request that checks a dependency. The store must be sorted.
+// markForwardedProbes makes a possibleProbe of each span that waits for a probe. It may belong to a proxy that forwards
+// the probe, but also to a user's request that checks a dependency. The store must be sorted.
 func (s *spanStore) markForwardedProbes() {
 	for x := range s.all {
-		if x.probe != certainProbe {
+		if x.probe == noProbe {
 			continue
 		}
 		parent := s.parentOf(x)

@@ -16,7 +16,7 @@ const (
 	// These thresholds are not derived.
 	reachError  = 0.02  // shares are raised if a service misses more of an entry's requests
 	raisedError = 0.002 // and then until it misses no more than this
-	minDirect   = 10    // fewer requests make no entry of a service that others call, or that has no server spans
+	minDirect   = 10    // a service that others call is no entry for fewer requests of its own
 )
 
 // A sample has a bit for each simulated request.
@@ -117,7 +117,7 @@ func tracedReach(nodes []*node, nodeOf func(origin) *node) map[*node]map[*node]f
 		arrived = arrived.withPooled()
 		for from, ids := range arrived {
 			entry := nodeOf(from)
-			if entry == nil || from.kind == background || from.onlyDoubtful {
+			if entry == nil || from.kind == background || !from.counts() {
 				continue
 			}
 			if requests[entry] == nil {
@@ -125,8 +125,9 @@ func tracedReach(nodes []*node, nodeOf func(origin) *node) map[*node]map[*node]f
 			}
 			// An export cuts off some traces, whose rest then seems to begin in the middle of the system.
 			all := len(requests[entry][from])
-			isInside := entry.callers != nil && !entry.isEntry && from.kind == allRequests
-			if all == 0 || isInside || all < minDirect && (entry.callers != nil || from.kind == pooled) {
+			isInside := entry.callers != nil && (all < minDirect || !entry.isEntry && from.kind == allRequests)
+			mayBeJob := from.kind == pooled && all < minRequests
+			if all == 0 || isInside || mayBeJob {
 				continue
 			}
 			if traced[entry] == nil {

@@ -34,8 +34,11 @@ const (
 	byOperation                    // some of them, if their spans do not tell them from background work
 	pooled                         // all those of the kind byOperation, for a service that they reach through its server spans
 	background                     // the work of the service for which no user waits
-	healthChecks                   // certain probes, of whatever service
+	healthChecks                   // the certain probes of the service
 )
+
+// counts reports whether the requests of o are part of the totals.
+func (o origin) counts() bool { return !o.onlyDoubtful && o.kind != healthChecks }
 
 // pooled returns o without its operation.
 func (o origin) pooled() origin {
@@ -87,10 +90,10 @@ func (set requestSet) compact() {
 	}
 }
 
-// total returns the number of requests, without those that are listed again as doubtful.
+// total returns the number of requests, without health checks and those that are listed again as doubtful.
 func (set requestSet) total() (n int) {
 	for from, ids := range set {
-		if !from.onlyDoubtful {
+		if from.counts() {
 			n += len(ids)
 		}
 	}
@@ -189,7 +192,7 @@ func (s *spanStore) requestOf(x *spanRecord) request {
 // requestAt returns the request whose outermost span is x. hasParent says whether x names a parent all the same.
 func (s *spanStore) requestAt(x *spanRecord, hasParent bool) request {
 	if x.probe == certainProbe {
-		return request{origin: origin{kind: healthChecks}, id: uint32(x.id)}
+		return request{origin: origin{service: s.names[x.service], kind: healthChecks}, id: uint32(x.id)}
 	}
 	p := s.profiles[x.service]
 	r := request{origin: origin{service: s.names[x.service]}, id: uint32(x.id), isDoubtful: x.probe == possibleProbe}
@@ -214,9 +217,7 @@ func (s *spanStore) requestAt(x *spanRecord, hasParent bool) request {
 func (c *call) addRequest(r request, caller string) {
 	if r.isCut && (r.service == caller || r.service == "") {
 		c.detached++
-	} else if r.kind == healthChecks {
-		c.madeBy = c.madeBy.with(r.origin, r.id)
-	} else {
-		c.madeBy = c.madeBy.add(r)
+		return
 	}
+	c.madeBy = c.madeBy.add(r)
 }

@@ -2,7 +2,6 @@ package traces
 
 import (
 	"maps"
-	"slices"
 
 	"nines/model/encoding/topology"
 )
@@ -52,7 +51,7 @@ func (r *decoder) dropBackground() {
 			return from.kind == background && r.serviceNames[from.service] == service
 		}
 		for from := range requests {
-			if from.kind != background {
+			if from.kind != background && from.counts() {
 				maps.DeleteFunc(requests, isOwnWork)
 				break
 			}
@@ -63,9 +62,7 @@ func (r *decoder) dropBackground() {
 
 // share returns the share of the client's requests that make the call c at least once, or 0 if it is unknown. If the
 // origins of these requests have different shares, the largest counts, so that none of them looks better than it is.
-// A health check that makes the call counts too, because its failure can take the service out.
 func (c *call) share(requests requestSet) float64 {
-	checks := len(slices.Compact(slices.Sorted(slices.Values(c.madeBy[origin{kind: healthChecks}]))))
 	maps.DeleteFunc(c.madeBy, func(from origin, _ []uint32) bool { return requests[from] == nil })
 	attached := c.madeBy.total()
 	c.madeBy.compact()
@@ -73,16 +70,21 @@ func (c *call) share(requests requestSet) float64 {
 	if all < minRequests || float64(c.detached) > maxDetached*float64(attached) {
 		return 0
 	}
-	share := float64(c.madeBy.total()+checks) / float64(all+checks)
+	share := float64(c.madeBy.total()) / float64(all)
 	for from, ids := range c.madeBy {
 		if from.onlyDoubtful {
 			continue
 		}
-		n := requests.fewest(from, c.madeBy)
+		calling, n := len(ids), requests.fewest(from, c.madeBy)
+		if from.kind == healthChecks { // A failed check can take its service out, so here they count among its requests.
+			users := origin{service: from.service}
+			calling += len(c.madeBy[users])
+			n += len(requests[users])
+		}
 		if from.kind != byOperation { // A few requests prove little. If they matter to their entry, raiseShares sees it.
 			n = max(n, minRequests)
 		}
-		share = max(share, float64(len(ids))/float64(n))
+		share = max(share, float64(calling)/float64(n))
 	}
 	if share > nearlyAll {
 		return 1

@@ -76,7 +76,7 @@ func TestSharesBelowTheEntry(t *testing.T) {
 func TestCallbacks(t *testing.T) {
 	for kind, wantDB := range map[string]float64{"server": 0.25, "consumer": 1} {
 		var resources []string
-		for i := range 200 {
+		for i := range 400 {
 			request := resource("web", "server 1# 0", "client 2# 1#") + "," + resource("cart", "server 3# 2#")
 			if i%4 == 0 {
 				request += "," + resource("worker", kind+" 4# 3#", "client 5# 4#") +
