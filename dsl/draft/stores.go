@@ -18,6 +18,10 @@ const hiddenDoubt = " may hide its address, and no other application calls it"
 // family turns the title of some software into that of the software which it can replace.
 var family = strings.NewReplacer("MariaDB", "MySQL", "Valkey", "Redis", "OpenSearch", "Elasticsearch").Replace
 
+// usualDatabases are the families that DATABASE_URL usually stands for, even if another setting names them. A store of any
+// other family, as for MONGO_URL, is taken by the setting that names it.
+var usualDatabases = []string{"PostgreSQL", "MySQL", "SQL Server"}
+
 // familyOf returns the family of the software that s runs, or "" if that is unknown.
 func familyOf(s *topology.Service) string {
 	return family(cmp.Or(s.Title, topology.SoftwareOf(s.Name, "").Title))
@@ -53,13 +57,13 @@ func (u *update) withHiddenStores(t *topology.Topology, o *outline) (_ *topology
 	// A setting that names no store counts only where a service would otherwise get the placeholder.
 	hints := o.databaseHints(nil, true)
 	forPlaceholder := len(hints)
-	isNamed := map[string]bool{} // by family
+	isTaken := map[string]bool{} // by family
 	for _, q := range t.Questions {
 		if q.Service != "" && suggestsStore(q.Subject) {
 			hints = append(hints, databaseHint{Question: q, caller: o.nameOf(q.Service)})
 		}
 		if named := namedFamily(q.Subject); named != "" && q.Kind == topology.UnknownSetting && !q.IsReadable {
-			isNamed[named] = true
+			isTaken[named] = !slices.Contains(usualDatabases, named)
 		}
 	}
 	if hints == nil {
@@ -79,8 +83,8 @@ func (u *update) withHiddenStores(t *topology.Topology, o *outline) (_ *topology
 		}
 	}
 	for i, hint := range hints {
-		// MYSQL_URL needs that software or a compatible one. DATABASE_URL can lead to any database that no setting names.
-		fits := func(s *topology.Service) bool { return isGeneralDatabase(s) && !isNamed[familyOf(s)] }
+		// MYSQL_URL needs that software or a compatible one. DATABASE_URL can lead to any database that is not taken.
+		fits := func(s *topology.Service) bool { return isGeneralDatabase(s) && !isTaken[familyOf(s)] }
 		if named := namedFamily(hint.Subject); named != "" {
 			fits = func(s *topology.Service) bool { return familyOf(s) == named }
 		}

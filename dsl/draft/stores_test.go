@@ -77,14 +77,15 @@ func TestEditedPlaceholderOutlivesItsHint(t *testing.T) {
 // TestHiddenAddressSkipsOtherStores checks that it leads neither to a search index nor to the database of a tool.
 func TestHiddenAddressSkipsOtherStores(t *testing.T) {
 	for others, want := range map[string]string{
-		uncalledPostgres:                 "needs pg",
-		"\n  es: {image: elasticsearch}": "needs unknown-database",
+		uncalledPostgres: "needs pg",
+		uncalledPostgres + "\n  report: {image: report, environment: [POSTGRES_HOST]}":                         "needs pg",
+		"\n  es: {image: elasticsearch}":                                                                       "needs unknown-database",
 		uncalledPostgres + "\n  grafana: {image: grafana/grafana, environment: {GF_DATABASE_HOST: 'pg:5432'}}": "needs unknown-database",
 		uncalledPostgres + "\n  adminer: {image: adminer, environment: {DB_HOST: 'pg:5432'}}":                  "needs pg",
 	} {
 		text := string(draft.New(decodeServices(t, webWithHiddenAddress+others)))
-		if !strings.Contains(text, want) || strings.Contains(text, "[ignored") {
-			t.Errorf("want %s, and nothing ignored:\n%s", want, text)
+		if !strings.Contains(text, want) || strings.Contains(text, "[ignored") || want == "needs pg" && strings.Contains(text, "unknown-database") {
+			t.Errorf("want only %s, and nothing ignored:\n%s", want, text)
 		}
 	}
 	top, _ := kubernetes.Decode(topology.File{Data: []byte(`
