@@ -271,24 +271,23 @@ func TestMaskedErrorsPayNothing(t *testing.T) {
 	}
 }
 
-// TestLongTurnsCountMore swaps a service for a standby whose worse member is nearly always active, or hardly ever.
-func TestLongTurnsCountMore(t *testing.T) {
+// TestUnlikeMembersCountInFull swaps a service for a standby whose worse member is nearly always active.
+func TestUnlikeMembersCountInFull(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const parts = `
 		component p { fails every 100d repair 6h }
 		component q { fails every 100d repair 10h }
-		component first { fails every %s repair 1m }
-		component second { fails every %s repair 1m }`
+		component flaky { fails every 10d repair 1m }
+		component solid { fails every 10y repair 1m }`
 	const plain = parts + `
-		service o { needs second needs p hits 10%% up at 50%% }
+		service o { needs solid needs p hits 10% up at 50% }
 		service shop { needs o }`
 	const standby = parts + `
-		service a { needs first up at 50%% }
-		service b { needs second needs q hits 10%% up at 50%% }
+		service a { needs flaky up at 50% }
+		service b { needs solid needs q hits 10% up at 50% }
 		standby site { a, b switch 1s }
 		service shop { needs site }`
-	expectCondition(t, fmt.Sprintf(plain, "10d", "10y"), fmt.Sprintf(standby, "10d", "10y"), single, true)
-	expectCondition(t, fmt.Sprintf(plain, "10y", "10d"), fmt.Sprintf(standby, "10y", "10d"), single, false)
+	expectCondition(t, plain, standby, single, true)
 }
 
 // TestSwapsArePaidByMaintenance swaps a server for one with slower repairs, whose maintenance ends with it.

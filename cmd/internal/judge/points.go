@@ -194,11 +194,19 @@ func (c *catalog) namesOf(node int) []string {
 }
 
 // exposures returns, by the name of each hard dependency of t and each domain around them, the share of the time in which
-// t depends on it. The members of a standby of services take turns, unless it returns to the first.
+// t depends on it. Copies of one service in a standby take equal turns, unless it returns to the first. Of unlike members,
+// any one may be active nearly all the time.
 func (c *catalog) exposures(t model.Target) func(name string) float64 {
 	takesTurns := func(node int) bool {
-		w := c.System.Nodes[node].Waiting
-		return w != nil && !w.Returns && c.System.Stacked(node)
+		n := &c.System.Nodes[node]
+		isUnlike := func(member int) bool {
+			return declaredName(c.System.NameOf(member)) != declaredName(c.System.NameOf(n.Children[0]))
+		}
+		if n.Waiting == nil || n.Waiting.Returns || !c.System.Stacked(node) {
+			return false
+		}
+		members, _ := c.System.SettledMembers(n)
+		return !slices.ContainsFunc(members, isUnlike)
 	}
 	known := map[int]map[string]float64{}
 	var below func(node int) map[string]float64
