@@ -51,8 +51,24 @@ func (m *Model) addComponentTargets(ctx context.Context) {
 			t.Title = p.Title
 			t.Pos = p.Pos
 		}
+		t.Kind = "system" // also for a component with a requirement, so that all are treated alike
 	}
+	sortTargets(sys)
 	m.System = sys
 	m.Diagnostics = diagnostics
 	m.OnlyComponents = true
+}
+
+// sortTargets puts the targets of a system that has only components into the order of these.
+func sortTargets(sys *model.System) {
+	unsorted := slices.Clone(sys.Targets)
+	parts := sys.PartsByName()
+	slices.SortStableFunc(sys.Targets, func(a, b model.Target) int {
+		return parts[model.ParseName(a.Name).Declared] - parts[model.ParseName(b.Name).Declared]
+	})
+	for i := range sys.Requirements {
+		q := &sys.Requirements[i]
+		name := unsorted[q.Target].Name
+		q.Target = slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == name })
+	}
 }
