@@ -3,6 +3,7 @@ package lint
 import (
 	"fmt"
 	"slices"
+	"sync"
 
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/inspect"
@@ -14,19 +15,20 @@ import (
 // warnUnused warns about declarations that have no effect on the results, and about services that can never fail. It
 // also calls noteAbandonedPlace for each component, and noteGroupWithoutCrew for each service.
 func (ck *Checker) warnUnused() {
+	relevant := sync.OnceValue(func() map[int]bool { return relevantParts(ck.Sys) })
 	for sym := range ck.AllSymbols() {
 		name := sym.Name.Text
 		switch sym.Kind {
 		case symbols.ComponentKind:
-			// Nothing depends on it, replicates it or is placed in it.
-			if !sym.Referenced && !sym.Replicated && !sym.Occupied {
+			// Nothing depends on it, replicates it or is placed in it, and it delays no repair that matters.
+			if !sym.Referenced && !sym.Replicated && !sym.Occupied && !ck.delaysRepairs(sym, relevant()) {
 				ck.Report("W101", sym.Name.Span,
 					"Component `%s` has no effect on the results: no service or system depends on it.", name).
 					Help("Add `needs %s` to a service, or delete the component.", sym.AsDependency(name))
 			}
 			ck.noteAbandonedPlace(sym)
 		case symbols.DomainKind:
-			if !sym.Referenced && !sym.Occupied {
+			if !sym.Referenced && !sym.Occupied && !ck.delaysRepairs(sym, relevant()) {
 				d := ck.Report("W101", sym.Name.Span,
 					"Domain `%s` has no effect on the results: nothing is placed in it.", name).
 					Help("Add `in %s` to the components that fail with it, or delete the domain.", name)
@@ -60,6 +62,17 @@ func (ck *Checker) warnUnused() {
 			}
 		}
 	}
+}
+
+// delaysRepairs reports whether sym can keep a crew from repairing one of the relevant parts.
+func (ck *Checker) delaysRepairs(sym *symbols.Symbol, relevant map[int]bool) bool {
+	for crew := range ck.Sys.Crews {
+		queue := ck.Sys.Queue(crew)
+		if anyIn(relevant, queue) && slices.ContainsFunc(queue, sym.Parts.Contains) {
+			return true
+		}
+	}
+	return false
 }
 
 // useHelp says how to use sym, which nothing refers to.
