@@ -153,6 +153,10 @@ func (a *Analyzer) judgeAverages(results []model.Result) (verdicts []model.Verdi
 		if r == nil || q.Survives != nil || q.Within > 0 || q.IsAboutLoss() || answer.IsWindowed(q) {
 			continue
 		}
+		isNeverUp := q.Measure == model.Failures && judge.DescribesTheEnd(r, model.Outages) && !summary.EndsDown(a.System, *r)
+		if isNeverUp || judge.DescribesTheEnd(r, q.Measure) {
+			continue
+		}
 		v := q.Judge(r)
 		if v.Value != nil && (!q.Measure.TakesTime() || v.Value.At == cmp.Or(q.At, a.System.Mission)) && !q.Measure.OfData() {
 			verdicts = append(verdicts, v)

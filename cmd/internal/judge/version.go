@@ -22,6 +22,9 @@ type Version struct {
 	// Causes returns a result of a target with its causes of downtime, or nil if they are unknown. It is set
 	// with Explanations.
 	Causes func(target string) *model.Result
+
+	// OverLife returns the value of a measure while a target lives, or nil if it is unknown. It may be nil.
+	OverLife func(target string, m model.Measure) *model.Value
 }
 
 // Result returns the result of the named target, or nil if there is none.
@@ -55,6 +58,17 @@ func (v *Version) ValueOf(target string, m model.Measure) (value *model.Value, o
 	}
 	absence := r.AbsenceOf(m)
 	return nil, absence != nil && (absence.Open || absence.Reason == model.NoOutageSeen)
+}
+
+// ValueInLife is like ValueOf, but gives a target that ends up down its average while it lives, which may take a
+// simulation.
+func (v *Version) ValueInLife(target string, m model.Measure) (value *model.Value, open bool) {
+	value, open = v.ValueOf(target, m)
+	applies := value != nil || m == model.MTBF
+	if applies && v.OverLife != nil && DescribesTheEnd(v.Result(target), m) {
+		return v.OverLife(target, m), false
+	}
+	return value, open
 }
 
 // EndsDown reports whether the named target is never up in the long run, as when it is not repaired. Its long-run

@@ -28,13 +28,17 @@ func (f *Finding) checkMeasure(changes *judge.Changes) {
 // checkPair decides a condition on a measure for one service.
 func (f *Finding) checkPair(changes *judge.Changes, p judge.Pair) {
 	name := p.After.Name
-	f.add(f.compare(changes, p), name)
+	assumesRepair := f.Measure.AssumesRepair() && f.watchesDecrease() == f.Measure.MoreIsBetter()
+	endsDown := assumesRepair && changes.After.EndsDown(name)
+	// If simulated lives are too rough to compare, the time to failure decides.
+	if found := f.compare(changes, p); found != Imprecise || !endsDown || !judge.NeedsLife(f.Measure) {
+		f.add(found, name)
+	}
 	if changes.Redefinition(p, f.Measure) != "" {
 		f.add(Redefined, name)
 	}
 	failsSooner := Condition{Measure: model.MTTF, Direction: Drops}
-	assumesRepair := f.Measure.AssumesRepair() && f.watchesDecrease() == f.Measure.MoreIsBetter()
-	if assumesRepair && changes.After.EndsDown(name) && failsSooner.compare(changes, p) != False {
+	if endsDown && failsSooner.compare(changes, p) != False {
 		f.add(Unrepaired, name)
 	}
 	if help := changes.HiddenChange(p, f.Measure); help != "" {
@@ -71,8 +75,8 @@ func protectionsOnlyIn(v, other *judge.Version) (only []model.Protection) {
 // compare says whether the measure of one service has changed by more than c allows: True, False or Imprecise.
 func (c Condition) compare(changes *judge.Changes, p judge.Pair) Reason {
 	m := c.Measure
-	before, wasOpen := changes.Before.ValueOf(p.Before.Name, m)
-	after, isOpen := changes.After.ValueOf(p.After.Name, m)
+	before, wasOpen := changes.Before.ValueInLife(p.Before.Name, m)
+	after, isOpen := changes.After.ValueInLife(p.After.Name, m)
 	switch {
 	case p.Keeps(m), changes.Before.LacksInputsOf(m) && changes.After.LacksInputsOf(m):
 		return False

@@ -172,14 +172,16 @@ func (d *Diff) rankedResults() []*resultChange {
 	return append(main, slices.DeleteFunc(others, isRequired)...)
 }
 
-// shownMeasures returns the measures of both versions, with the simulated time to failure where there is one.
+// shownMeasures returns the measures of both versions, with the simulated time to failure where there is one. It
+// leaves out those that look perfect only because the service ends up down.
 func (c *resultChange) shownMeasures() (was, is report.Measures) {
 	with := func(measures report.Measures, mttf *report.SimulatedValue) report.Measures {
-		if mttf == nil || measures == nil {
-			return measures
-		}
+		r := &model.Result{Values: measures.Values()}
 		measures = maps.Clone(measures)
-		measures[model.MTTF] = mttf.MeasureValue
+		maps.DeleteFunc(measures, func(m model.Measure, _ report.MeasureValue) bool { return judge.DescribesTheEnd(r, m) })
+		if mttf != nil && measures != nil {
+			measures[model.MTTF] = mttf.MeasureValue
+		}
 		return measures
 	}
 	return with(c.Before, c.MTTFBefore).WithoutPartialCounts(), with(c.After, c.MTTFAfter).WithoutPartialCounts()

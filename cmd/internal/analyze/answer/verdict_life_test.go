@@ -1,0 +1,177 @@
+package answer
+
+import (
+	"fmt"
+	"math"
+	"math/bits"
+	"math/rand/v2"
+	"testing"
+
+	"nines/model"
+	"nines/model/modeltest"
+)
+
+// A mortalLine is up while its component 0 and k of the three others are. A state has a bit for each failed component.
+type mortalLine struct {
+	fails, repairs [4]float64 // per year
+	k              int
+}
+
+func (l mortalLine) isUp(state int) bool { return state&1 == 0 && 3-bits.OnesCount(uint(state)) >= l.k }
+
+// isAlive reports whether repairs can bring the line up.
+func (l mortalLine) isAlive(state int) bool {
+	for i, rate := range l.repairs {
+		if rate > 0 {
+			state &^= 1 << i
+		}
+	}
+	return l.isUp(state)
+}
+
+func randomMortalLine(seed uint64) mortalLine {
+	r := rand.New(rand.NewPCG(seed, 1))
+	for {
+		l := mortalLine{k: 1 + r.IntN(3)}
+		for i := range l.fails {
+			l.fails[i] = math.Pow(10, -1.5*r.Float64())
+			if r.IntN(2) == 0 {
+				l.fails[i] *= 20
+				l.repairs[i] = 300 + 1000*r.Float64()
+			}
+		}
+		if !l.isAlive(0b1111) {
+			return l
+		}
+	}
+}
+
+func (l mortalLine) String() (text string) {
+	for i, rate := range l.repairs {
+		repair := "no repair"
+		if rate > 0 {
+			repair = fmt.Sprintf("repair exponential(mean %.9fy)", 1/rate)
+		}
+		text += fmt.Sprintf("component c%d { fails every %.9fy %s }\n", i, 1/l.fails[i], repair)
+	}
+	return text + fmt.Sprintf("system s = series(c0, %d of (c1, c2, c3))\n", l.k)
+}
+
+// outagesPerYear solves the first-step equations of the full Markov chain for the outages and the years of a life.
+func (l mortalLine) outagesPerYear() float64 {
+	const states, outages, years = 16, 16, 17
+	var rows [states][states + 2]float64
+	for s := range rows {
+		if !l.isAlive(s) {
+			rows[s][s] = 1
+			continue
+		}
+		rows[s][years] = 1
+		for i, rate := range l.fails {
+			if s&(1<<i) != 0 {
+				rate = l.repairs[i]
+			}
+			rows[s][s] += rate
+			rows[s][s^1<<i] -= rate
+			if l.isUp(s) && !l.isUp(s^1<<i) {
+				rows[s][outages] += rate
+			}
+		}
+	}
+	for pivot := states - 1; pivot > 0; pivot-- {
+		for s := range pivot {
+			factor := rows[s][pivot] / rows[pivot][pivot]
+			for j := range rows[s] {
+				rows[s][j] -= factor * rows[pivot][j]
+			}
+		}
+	}
+	return rows[0][outages] / rows[0][years]
+}
+
+// checkLimits checks that a limit is missed at 85 % of want, and met at 115 %, with and without the solver. format is a
+// model whose requirement lacks the number.
+func checkLimits(t *testing.T, format string, want float64) {
+	t.Helper()
+	for _, simulateAll := range []bool{false, true} {
+		for factor, status := range map[float64]model.Status{0.85: model.Fail, 1.15: model.Pass} {
+			text := fmt.Sprintf(format, factor*want)
+			v := decideOne(t, load(t, text), DecideOptions{SimulateAll: simulateAll})
+			if v.Status != status {
+				t.Fatalf("%s\nsimulated %t: got %s (%s) with %+v, want %s", text, simulateAll, v.Status, v.Reason, v.Value, status)
+			}
+		}
+	}
+}
+
+func TestOutagesInLifeMatchTheChain(t *testing.T) {
+	for seed := range modeltest.Cases(1, modeltest.Sample(12, 200)) {
+		l := randomMortalLine(uint64(seed))
+		want := l.outagesPerYear()
+		checkLimits(t, l.String()+"require s.outages <= %f/y", want)
+		for m, want := range map[model.Measure]float64{model.Outages: want, model.MTBF: model.Year / want} {
+			got := Engines{}.OverLife(t.Context(), load(t, l.String()), "s", m).Bounds()
+			if want < got.Low*(1-1e-7) || want > got.High*(1+1e-7) {
+				t.Errorf("%s%s: got %+v, want %g", l, m, got, want)
+			}
+		}
+	}
+}
+
+func TestOtherAveragesInLife(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	const parts = "component pump { fails every 0.1y repair exponential(mean 4h) }\ncomponent housing { fails every 10y no repair }\n"
+	const line = parts + "service s { needs pump, housing }\n"
+	const mortal = "component a, b { fails every 2y no repair }\n"
+	for format, want := range map[string]float64{
+		line + "require s.complete_outages <= %f/y":                 10.05,
+		line + "require s.outages <= %f/y counting outages over 4h": 10/math.E + 0.1,
+
+		line + "maintenance w { takes pump every 1w for 1h announced }\nrequire s.planned <= %fh/y": 52,
+
+		parts + "component liar { fails byzantine every 98h detect 1h repair 1h }\nsystem s = series(liar, housing)\nrequire s.wrong <= %f%%": 1,
+
+		// The pair lives for three years, and spends the last of them on b.
+		mortal + "service s { needs a else b }\nrequire s.degraded <= %f%%": 100.0 / 3,
+
+		// The failure of a is a failover if it comes first.
+		mortal + "standby s { a, b switch 1m }\nrequire s.takeovers <= %f/y": 0.5 / 3,
+
+		// A life with too many events is cut short.
+		parts + "component rock { fails every 100000y no repair }\nsystem s = series(pump, rock)\nrequire s.outages <= %f/y": 9.95,
+
+		// A long repair is not the end.
+		mortal + "component c { fails every 1y repair 1y }\ncomponent d { fails every 200y no repair }\n" +
+			"system s = series(c, d)\nrequire s.outages <= %f/y": 0.505,
+	} {
+		checkLimits(t, format, want)
+	}
+}
+
+func TestNeverUpMeetsNoLimitOnOutages(t *testing.T) {
+	const service = "component pod { fails every 30d repair 1h capacity 100 rps }\nservice s { demand 350 rps runs pod x 3 }\n"
+	for limit, want := range map[string]model.Status{
+		"outages <= 2/y": model.Undecided,
+		"outages <= 2/y counting outages over 5m": model.Undecided,
+		"failures(1y) <= 2":                       model.Undecided,
+		"mtbf >= 1y":                              model.Undecided,
+		"degraded <= 1%":                          model.Undecided,
+		"complete_outages <= 2/y":                 model.Pass, // It serves most requests.
+	} {
+		for _, opts := range []DecideOptions{{}, {SimulateAll: true}} {
+			if v := decideOne(t, load(t, service+"require s."+limit), opts); v.Status != want {
+				t.Errorf("%s, simulated %t: got %s, want %s", limit, opts.SimulateAll, v.Status, want)
+			}
+		}
+	}
+}
+
+func TestFewOutagesKeepTheirExactPass(t *testing.T) {
+	for _, system := range []string{"a", "a or b", "a or c"} {
+		sys := load(t, "component a { fails every 10y no repair }\ncomponent b { never fails }\n"+
+			"component c { fails every 20y repair 1h }\nsystem s = "+system+"\nrequire s.outages <= 0.1/y")
+		if v := decideOne(t, sys, DecideOptions{Effort: SolverOnly}); v.Status != model.Pass || v.Value.Method != model.Exact {
+			t.Errorf("%s: got %s with %+v, want an exact pass", system, v.Status, v.Value)
+		}
+	}
+}
