@@ -21,7 +21,7 @@ var errNoReturn = fmt.Errorf("%w: the system may never be as new again", ErrUnsu
 
 // stationary returns the steady-state probability of each state. It returns errNoReturn if some state cannot reach
 // state 0, and an error that wraps ErrTooLarge if the iteration for a large chain does not converge. It uses
-// elimination for up to 400 states, and iteration for more.
+// elimination for up to 1,000 states, and iteration for more.
 func (c chain) stationary() ([]float64, error) {
 	into := make(chain, len(c)) // c with its edges reversed
 	for i, edges := range c {
@@ -29,7 +29,7 @@ func (c chain) stationary() ([]float64, error) {
 			into[e.to] = append(into[e.to], edge{to: i, rate: e.rate})
 		}
 	}
-	const maxDenseStates = 400
+	const maxDenseStates = 1000
 	seen := make([]bool, len(c))
 	if statesThatReturn := into.reachable(0, seen); statesThatReturn < len(c) {
 		return nil, errNoReturn
@@ -137,7 +137,7 @@ func (c chain) meanTimeToLast() (float64, error) {
 }
 
 // transient returns the probability of each state at time t, and its mean probability from 0 to t. It uses
-// uniformization (Jensen 1953).
+// uniformization (Jensen 1953), or doubling if that takes too many steps.
 func (c chain) transient(t float64) (point, interval []float64) {
 	return c.transientFrom([]float64{1}, t)
 }
@@ -152,6 +152,9 @@ func (c chain) transientFrom(start []float64, t float64) (point, interval []floa
 		stepRate = max(stepRate, rate)
 	}
 	meanSteps := stepRate * t
+	if c.isStiff(meanSteps) {
+		return c.transientByDoubling(start, t, meanSteps)
+	}
 	exactly, more := poissonWeights(meanSteps) // the probabilities of exactly k steps, and of more than k
 	point = make([]float64, len(c))
 	interval = make([]float64, len(c))

@@ -32,6 +32,10 @@ func (in *Interpreter) Measure(t model.Target, m model.Measure, at float64) (mod
 		x = q.steadyMean(func(s *State) model.Prob { return certain(!q.down(s) && !q.full(s)) })
 	case model.Outages:
 		x.P = q.perYear(func(from *State, step Transition) bool { return !q.down(from) && q.down(step.To) })
+	case model.CompleteOutages:
+		x.P = q.perYear(func(from *State, step Transition) bool {
+			return q.succeeding(from).P > 0 && q.succeeding(step.To).P == 0
+		})
 	case model.Takeovers:
 		for slot, node := range in.slotNodes { // a group has one slot for each active member
 			if node == t.Node {
@@ -42,6 +46,8 @@ func (in *Interpreter) Measure(t model.Target, m model.Measure, at float64) (mod
 		x, _ = q.overTime(at)
 	case model.IntervalAvailability:
 		_, x = q.overTime(at)
+	case model.Failures:
+		x.P = q.outagesUntil(at)
 	case model.MTTF:
 		x.P = q.meanTimeTo(q.down)
 	case model.Reliability:
@@ -177,6 +183,18 @@ func (q *query) overTime(at float64) (point, interval model.Prob) {
 		addWeighted(&interval, m.interval, q.succeeding(m.State))
 	}
 	return point, interval
+}
+
+// outagesUntil returns the expected number of outages that begin between the times 0 and at.
+func (q *query) outagesUntil(at float64) (n float64) {
+	for _, from := range q.transientsAt(at) {
+		for _, t := range from.Next {
+			if !q.down(from.State) && q.down(t.To) {
+				n += from.interval * at * t.Rate
+			}
+		}
+	}
+	return n
 }
 
 // transientsAt returns the transient probabilities of all states for the time at. It caches them in q.transients.
