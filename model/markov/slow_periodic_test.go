@@ -34,3 +34,21 @@ func TestPeriodicForgetsSlowly(t *testing.T) {
 	odds := a / b * -math.Expm1(-hidden) / hidden
 	near(t, "slow repair", got.Prob[2], odds/(1+odds), 1e-6)
 }
+
+// TestShiftsDecideTheClass has a chain that would always end in state 1 without its shift. The shift moves it to state 2
+// instead, if it is still in state 0 after one period.
+func TestShiftsDecideTheClass(t *testing.T) {
+	space, shifts, err := ExplorePeriodic(0, func(state int, emit func(int, float64)) {
+		if state == 0 {
+			emit(1, 0.5)
+		}
+	}, []Jump[int]{{At: 1, Next: func(state int, emit func(int, float64)) { emit([]int{2, 1, 2}[state], 1) }}}, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := space.Periodic(1, shifts, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	near(t, "shifted", got.Prob[space.Index()[2]], math.Exp(-0.5), 1e-12)
+}
