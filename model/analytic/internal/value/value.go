@@ -25,7 +25,7 @@ const (
 )
 
 // IsExact reports whether the bounds agree to within the relative tolerance OneNumber.
-func (a Interval) IsExact() bool { return a.High-a.Low <= OneNumber*a.Low }
+func (a Interval) IsExact() bool { return math.Abs(a.High-a.Low) <= OneNumber*a.Low }
 
 // Intersect returns the intersection of a and b, which must bound the same number. The best estimate is a.Best, clamped
 // to the result. If rounding has left a tiny gap between a and b, the result spans the gap.
