@@ -87,7 +87,7 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 		r.cycleCDF = delayed(life.CDF, repair)
 	} else {
 		r.cycleDensity = r.cycleMesh.convolution(life.Density, repair.Density).at
-		r.cycleCDF = r.cycleMesh.tabulate(r.cycleMesh.integral(r.cycleDensity)).at
+		r.cycleCDF = r.cycleMesh.tabulateRising(r.cycleMesh.integral(r.cycleDensity)).at
 	}
 	r.failureDensity = period.tabulate(func(s float64) float64 { return r.sumOverDates(r.cycleDensity, s) })
 	r.failedSince = period.integral(r.failureDensity.at)
@@ -231,7 +231,10 @@ func (r *inspectedFromStart) at(t float64, withRate bool) (p [3]float64, failure
 			break
 		}
 	}
-	p[whileUp] = max(0, 1-p[whileHidden]-p[whileInRepair])
+	p[whileUp] = r.life.Survival(t)
+	if inspections > 0 {
+		p[whileUp] = max(0, 1-p[whileHidden]-p[whileInRepair])
+	}
 	if withRate {
 		end := r.cycleMesh.end()
 		failureRate = r.life.Density(t) // of the first failure

@@ -115,37 +115,67 @@ func (m *mesh) locate(t float64) (panel int, place float64) {
 type table struct {
 	*mesh
 	panels [][meshNodes]float64
+	isLog  []bool // by panel: the coefficients describe the logarithm of the function
 }
 
 // newTable returns a table of the zero function on m.
 func (m *mesh) newTable() *table {
-	return &table{mesh: m, panels: make([][meshNodes]float64, len(m.logRatios))}
+	return &table{mesh: m, panels: make([][meshNodes]float64, len(m.logRatios)), isLog: make([]bool, len(m.logRatios))}
 }
 
 // tabulate returns the table that interpolates f on every panel of m.
 func (m *mesh) tabulate(f func(t float64) float64) *table {
 	tab := m.newTable()
 	for p := range tab.panels {
-		var values [meshNodes]float64
-		for j := range values {
-			values[j] = f(m.time(p, chebyshevNode(j)))
-		}
-		tab.set(p, values)
+		tab.panels[p] = chebyshevCoefficients(m.valuesOn(p, f))
 	}
 	return tab
 }
 
-// set computes and stores the Chebyshev coefficients of a panel from the function's values at its nodes.
-func (tab *table) set(panel int, values [meshNodes]float64) {
+// tabulateRising is like tabulate, for a probability or density that may rise from almost 0, as for a young component
+// that wears out. A polynomial is accurate only relative to the largest value on its panel. So where f rises steeply, the
+// table interpolates its logarithm if that fits better.
+func (m *mesh) tabulateRising(f func(t float64) float64) *table {
+	const steep = 100 // a smaller rise costs at most two digits
+	tab := m.newTable()
+	for p := range tab.panels {
+		values := m.valuesOn(p, f)
+		tab.panels[p] = chebyshevCoefficients(values)
+		last := values[meshNodes-1]
+		if last <= steep*values[0] {
+			continue
+		}
+		for j, v := range values {
+			values[j] = math.Log(v)
+		}
+		if logs := chebyshevCoefficients(values); panelError(logs)*last < panelError(tab.panels[p]) { // false for NaN
+			tab.panels[p] = logs
+			tab.isLog[p] = true
+		}
+	}
+	return tab
+}
+
+// valuesOn returns f at the interpolation nodes of a panel.
+func (m *mesh) valuesOn(panel int, f func(t float64) float64) (values [meshNodes]float64) {
+	for j := range values {
+		values[j] = f(m.time(panel, chebyshevNode(j)))
+	}
+	return values
+}
+
+// chebyshevCoefficients returns the polynomial that has the given values at the interpolation nodes.
+func chebyshevCoefficients(values [meshNodes]float64) (c [meshNodes]float64) {
 	for k := range values {
 		sum := 0.0
 		for j, v := range values {
 			// The cosine is the k-th Chebyshev polynomial at node j.
 			sum += v * math.Cos(float64(k)*math.Pi*(1-(2*float64(j)+1)/(2*meshNodes)))
 		}
-		tab.panels[panel][k] = 2 * sum / meshNodes
+		c[k] = 2 * sum / meshNodes
 	}
-	tab.panels[panel][0] /= 2
+	c[0] /= 2
+	return c
 }
 
 // at returns the value of the tabulated function at time t, by Clenshaw's recurrence.
@@ -159,7 +189,11 @@ func (tab *table) at(t float64) float64 {
 	for k := meshNodes - 1; k > 0; k-- {
 		b1, b2 = c[k]+2*x*b1-b2, b1
 	}
-	return c[0] + x*b1 - b2
+	y := c[0] + x*b1 - b2
+	if tab.isLog[panel] {
+		return math.Exp(y)
+	}
+	return y
 }
 
 // convolve enumerates a quadrature for ∫ f(u) g(t-u) du over [0, t], where f and g are smooth on the panels. It calls
@@ -203,7 +237,7 @@ func (m *mesh) convolutionWork() int {
 
 // convolution returns a table on m of the function that maps t to the integral of f(u) g(t-u) for u from 0 to t.
 func (m *mesh) convolution(f, g func(float64) float64) *table {
-	return m.tabulate(func(t float64) (sum float64) {
+	return m.tabulateRising(func(t float64) (sum float64) {
 		m.convolve(t, func(u, rest, weight float64) {
 			if gValue := g(rest); gValue != 0 { // otherwise the term is 0, and f need not be evaluated
 				sum += weight * f(u) * gValue

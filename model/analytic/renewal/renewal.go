@@ -32,6 +32,8 @@ const (
 	maxKinks     = 24   // at most this many kinks become panel boundaries, the earliest first; see Solution.Kinks
 	maxCycles    = 40   // the renewal equation is solved over at most this many mean cycle lengths
 	sumTolerance = 1e-9 // a solution is rejected if the sum of its probabilities differs from 1 by more than this
+
+	steadyTolerance = 1e-7 // the relative distance within which a probability has reached its steady state
 )
 
 // A Solution gives the state probabilities of a repaired component over time, for any distributions.
@@ -215,7 +217,7 @@ func (r *Solution) tabulateCycle(ctx context.Context, modeMeshes []*mesh) error 
 			r.stateAtAge[state] = m.convolution(entering, stay.Survival).at
 			// It enters the next state one stay later. The density of a sum of two times is their convolution.
 			if isDiscrete(stay) {
-				entering = m.tabulate(delayed(entering, stay)).at
+				entering = m.tabulateRising(delayed(entering, stay)).at
 			} else {
 				entering = m.convolution(entering, stay.Density).at
 			}
@@ -364,7 +366,7 @@ func (r *Solution) afterEnd(rates bool) (steady, intensities []float64) {
 		return nil, nil
 	}
 	for i := range atEnd {
-		if math.Abs(atEnd[i]-steady[i]) > sumTolerance {
+		if math.Abs(atEnd[i]-steady[i]) > steadyTolerance*steady[i] {
 			return nil, nil
 		}
 	}
