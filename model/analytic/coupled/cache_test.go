@@ -1,11 +1,14 @@
 package coupled
 
 import (
+	"context"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
+	"nines/model/analytic/internal/memo"
+	"nines/model/internal/effort"
 	"nines/model/markov"
 	"nines/model/modeltest"
 )
@@ -118,6 +121,62 @@ func TestIgnoredFieldsExist(t *testing.T) {
 				if _, ok := owner.FieldByName(name); !ok {
 					t.Errorf("%v has no field %s", owner, name)
 				}
+			}
+		}
+	}
+}
+
+const maintainedQuorum = `
+	component node { fails every 120d repair 25m }
+	quorum db { node x 3  elect exponential(mean 5s) }
+	maintenance patch { takes db every 1w for 10m }
+	system shop = db
+`
+
+// lumpFirst builds the first chain of a model within a limit on work, and returns the steps that it has counted.
+func lumpFirst(t *testing.T, ctx context.Context, text string, limit int64) (_ *Chain, steps int64, _ error) {
+	couplings, references := load(t, text)
+	ctx = effort.Limit(NewCache().Attach(ctx), limit)
+	c, err := Lump(couplings[0], references, markov.Options{Context: ctx}, false)
+	return c, effort.Spent(ctx), err
+}
+
+// TestJournalOfCalendars checks that chains share their states only if they have the same calendar.
+func TestJournalOfCalendars(t *testing.T) {
+	const ample = 1e12
+	journal := memo.NewJournal().Attach(t.Context())
+	for _, calendar := range []string{"1w for 10m", "2w for 10m", "1w from 2d for 10m", "1w for 10m anyway", "1w for 9m"} {
+		text := strings.Replace(maintainedQuorum, "1w for 10m", calendar, 1)
+		want, _, err := lumpFirst(t, t.Context(), text, ample)
+		if err != nil {
+			t.Fatal(err)
+		}
+		first, _, _ := lumpFirst(t, journal, text, ample)
+		got, _, _ := lumpFirst(t, journal, text, ample)
+		if got.Space != first.Space {
+			t.Errorf("every %s: the chain was explored twice", calendar)
+		}
+		if got.Digest() != want.Digest() || got.Period != want.Period || !reflect.DeepEqual(got.Shifts, want.Shifts) {
+			t.Errorf("every %s: got a different chain from the journal", calendar)
+		}
+	}
+}
+
+// TestJournalNearLimit checks that the journal changes neither the outcome nor the counted steps of a chain with
+// maintenance. The larger chain takes long enough to get a forecast of its size.
+func TestJournalNearLimit(t *testing.T) {
+	texts := []string{maintainedQuorum, strings.Replace(maintainedQuorum, "x 3", "x 8", 1)}
+	for _, text := range texts {
+		journal := memo.NewJournal().Attach(t.Context())
+		_, needed, err := lumpFirst(t, journal, text, 1e12)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, limit := range []int64{needed / 2, needed - 1, needed, needed + 1, 2 * needed} {
+			_, want, wantErr := lumpFirst(t, t.Context(), text, limit)
+			_, got, err := lumpFirst(t, journal, text, limit)
+			if got != want || (err == nil) != (wantErr == nil) {
+				t.Errorf("limit %d: got %d steps and the error %v, want %d and %v", limit, got, err, want, wantErr)
 			}
 		}
 	}
