@@ -75,9 +75,9 @@ func (c Change) Rank() int {
 	return 2 * int(c.Kind())
 }
 
-// Rank is the rank of the change, except that larger replicas rank like a wish, and so after more of them.
+// Rank is the rank of the change, except that a larger capacity ranks like a wish, and so after more replicas.
 func (i Improvement) Rank() int {
-	if i.Enlarges {
+	if i.Change == Capacity {
 		return HalfRepair.Rank()
 	}
 	return i.Change.Rank()
