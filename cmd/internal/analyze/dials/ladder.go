@@ -123,9 +123,53 @@ func (f *Finder) add(k Kind, s scale, q syntax.Quantity) {
 		return s.write(s.moved(sites[0].value, factor))
 	}
 	d := &Dial{Kind: k, Use: q.Extent().ModelPos(), From: write(1), site: sites[0]}
+	if k.isManual {
+		for _, site := range sites {
+			k.reach = min(k.reach, model.AutomaticStep/site.value)
+		}
+	}
 	for _, factor := range s.factors(sites[0].value, k) {
 		r := Rung{To: write(factor), Factor: max(factor, 1/factor), Raises: factor > 1 != s.isComplement}
 		r.Edits = s.edits(sites, factor)
+		d.Rungs = append(d.Rungs, r)
+	}
+	f.keep(d)
+}
+
+// addFailoverStep adds the dial for one of the times of a standby, which may be nil. A team can automate a manual step, so
+// its time counts as a setting.
+func (f *Finder) addFailoverStep(k Kind, standby *syntax.Standby, time syntax.Quantity) {
+	for _, e := range f.text.Edits(model.Automate, []model.Pos{standby.Name.Span.ModelPos()}) {
+		if time != nil && e.At == time.Extent().ModelPos() {
+			k.Rank = setting
+			k.isManual = true
+		}
+	}
+	f.add(k, times, time)
+}
+
+// addRetriedTimeout adds the dial that gives up on a slow call early enough for a retry to meet a limit on latency.
+func (f *Finder) addRetriedTimeout(k Kind, call *syntax.Calls) {
+	sites := f.sitesOf(call.Timeout)
+	if sites == nil {
+		return
+	}
+	k.CutsTail = true
+	d := &Dial{Kind: k, Use: call.Timeout.Extent().ModelPos(), From: writeTime(sites[0].value), site: sites[0]}
+	for _, seconds := range slices.Backward(times.round) {
+		const leastShare = 0.2 // of the limit; a shorter timeout would repeat many ordinary calls
+		leavesTime := func(q model.Requirement) bool {
+			return q.Latency != nil && leastShare*q.Within <= seconds && seconds < q.Within
+		}
+		if seconds >= d.site.value || !slices.ContainsFunc(f.sys.Requirements, leavesTime) {
+			continue
+		}
+		r := Rung{To: writeTime(seconds), Factor: d.site.value / seconds}
+		r.Edits = times.edits(sites, 1/r.Factor)
+		if call.Retry == nil {
+			r.Edits = append(r.Edits, f.text.Edits(model.Retry, []model.Pos{call.Extent().ModelPos()})...)
+			r.To.Words += ", with one retry"
+		}
 		d.Rungs = append(d.Rungs, r)
 	}
 	f.keep(d)

@@ -69,7 +69,7 @@ func (v TargetView) FixesAndRemarks() (t layout.Block, unlisted []string) {
 	if v.Complete && v.Untried >= minUntried { // Untried is the largest share that the skipped fixes could save
 		unlisted = append(unlisted, "Some other fixes were not tried, to keep the answer quick.")
 	}
-	if v.focused == nil && !v.InProbabilities() && v.Down < summary.Negligible {
+	if v.focused == nil && !v.InProbabilities() && v.Down < summary.Negligible && v.Story.Missed() == nil {
 		t.Footnotes = append(t.Footnotes, "These savings hardly matter. Real downtime is more likely to come from what the "+
 			"model leaves out, such as a shared zone or bad deploys.")
 	}
