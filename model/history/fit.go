@@ -156,7 +156,7 @@ func (f *Fit) splitByPeriod(all []Incident) (inside map[string][]Incident, outsi
 	inside = map[string][]Incident{}
 	outside = map[string]int{}
 	for _, i := range all {
-		startsTooLate := i.Start.After(f.To)
+		startsTooLate := cmp.Or(i.date, i.Start).After(f.To)
 		endsTooEarly := i.endOr(endOfTime).Before(f.From)
 		if startsTooLate || endsTooEarly {
 			outside[i.Component]++
@@ -172,16 +172,18 @@ func (f *Fit) splitByPeriod(all []Incident) (inside map[string][]Incident, outsi
 func (h *History) newFit(o Options) *Fit {
 	f := &Fit{From: o.From, To: o.To, Relative: h.Relative, Forecast: o.Forecast, Deploys: o.Deploys}
 	f.Monitored = h.uptimes != nil
-	from, to := h.Period()
+	from, to := h.periodOf(h.incidents)
 	f.From = cmp.Or(f.From, from)
 	f.To = cmp.Or(f.To, to)
 	return f
 }
 
 // Period returns the earliest and the latest time in the history, or zero times if it has none.
-func (h *History) Period() (from, to time.Time) {
+func (h *History) Period() (from, to time.Time) { return h.periodOf(h.written()) }
+
+func (h *History) periodOf(incidents []Incident) (from, to time.Time) {
 	times := slices.Clone(h.logged)
-	for _, i := range h.incidents {
+	for _, i := range incidents {
 		times = append(times, i.Start, i.endOr(i.Start))
 	}
 	if times == nil {
@@ -197,7 +199,7 @@ func (h *History) uptime(f *Fit, component string, outages []outage) float64 {
 	}
 	up := float64(max(h.units[component], 1)) * h.Watched(f, component)
 	for _, x := range outages {
-		up -= earliest(x.end, f.To).Sub(latest(x.start(), f.From)).Seconds()
+		up -= max(earliest(x.end, f.To).Sub(latest(x.start(), f.From)).Seconds(), 0)
 	}
 	return up
 }

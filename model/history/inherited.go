@@ -4,6 +4,8 @@ import (
 	"slices"
 	"sort"
 	"time"
+
+	"nines/model"
 )
 
 // An Inheritance says how many incidents of a component overlap outages of its dependencies.
@@ -42,15 +44,26 @@ func (h *History) RemoveExplained(needs map[string][]string, joint JointCauses, 
 	var found []Inheritance
 	own := map[string][]Incident{}
 	h.incidents = nil
+	h.asWritten = nil
 	for _, name := range h.Components {
 		causes := slices.Clone(together[name])
 		for _, dependency := range needs[name] {
 			causes = append(causes, byComponent[dependency]...)
 		}
+		inRow := map[int]bool{} // by line: the row names a dependency
+		for _, cause := range causes {
+			inRow[cause.at.Line] = true
+		}
+		causes = slices.DeleteFunc(causes, Incident.isDated)
 		down, near := union(causes, 0), union(causes, slack)
 		result := Inheritance{Component: name, Incidents: len(byComponent[name])}
 		for _, i := range byComponent[name] {
 			rest, remains := i.without(down, near)
+			if i.isDated() { // Its date proves no overlap, unless the dependencies were down all day.
+				rest = i
+				_, hasRoom := Incident{Start: i.date, End: i.date.Add(oneDay)}.without(down, near)
+				remains = hasRoom && !inRow[i.at.Line]
+			}
 			if remains {
 				own[name] = append(own[name], rest)
 			}
@@ -105,12 +118,16 @@ func (h *History) jointIncidents(joint JointCauses) map[string][]Incident {
 		}
 		current = slices.DeleteFunc(current, func(i Incident) bool { return !i.endOr(endOfTime).After(times[k]) })
 		var down []string
+		var row model.Pos // of all current incidents, if they have the same
+		if len(current) > 0 && !slices.ContainsFunc(current, func(i Incident) bool { return i.at != current[0].at }) {
+			row = current[0].at
+		}
 		for _, i := range current {
 			down = append(down, i.Component)
 		}
 		for name, causes := range joint(down) {
 			for _, cause := range causes {
-				found[name] = append(found[name], Incident{Component: cause, Start: times[k], End: times[k+1]})
+				found[name] = append(found[name], Incident{Component: cause, Start: times[k], End: times[k+1], at: row})
 			}
 		}
 	}

@@ -32,6 +32,7 @@ type History struct {
 	Components []string // all components in order of appearance, including those without incidents
 	Relative   bool     // the table's times are plain seconds, which are counted from Origin
 	incidents  []Incident
+	asWritten  []Incident     // the same before spreadOverDays; nil if that has moved none
 	units      map[string]int // the number of units, for each component that represents more than one
 
 	uptimes map[string]float64 // see Monitored.Uptime; nil for a table
@@ -59,6 +60,8 @@ type Incident struct {
 	severity, status        string
 	minor                   bool      // the table suggests that many requests still succeeded
 	dayOnly                 bool      // the start has no time of day
+	lacksRoom               bool      // its day is too short for the rows of its component
+	date                    time.Time // its day, if spreadOverDays has chosen its time
 	unusable                bool      // its end or length cannot be used, so it is over after an unknown time
 	guessed                 bool      // the table gives no end, so End comes from guessEnds
 	knownUntil              time.Time // when the last check of an open incident expires; zero if there is none
@@ -229,6 +232,7 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 		}
 		r.guessEnds()
 		r.reviewLists()
+		r.spreadOverDays()
 	}
 	if r.Failed {
 		return nil, r.Diagnostics

@@ -118,15 +118,19 @@ func (h *History) Review(o Options) (_ []model.Diagnostic, ok bool) {
 	}
 	h.reviewOpen(f, &found)
 	h.reviewLifetimes(f, &found)
-	return append(found.Diagnostics, h.Doubts(f.From, f.To)...), true
+	return append(found.Diagnostics, h.doubtsAbout(h.incidents, f.From, f.To)...), true
 }
 
 // Doubts returns the signs that the rows in a period were misunderstood. They are the results of Review that hold for
 // any use of the table.
 func (h *History) Doubts(from, to time.Time) []model.Diagnostic {
+	return h.doubtsAbout(h.written(), from, to)
+}
+
+func (h *History) doubtsAbout(incidents []Incident, from, to time.Time) []model.Diagnostic {
 	var found model.Problems
 	f := &Fit{From: from, To: to}
-	inside, _ := f.splitByPeriod(h.incidents)
+	inside, _ := f.splitByPeriod(incidents)
 	h.reviewLengths(inside, &found)
 	h.reviewStatuses(&found)
 	h.reviewSeverities(f, inside, &found)
@@ -144,7 +148,7 @@ func (h *History) reviewLengths(inside map[string][]Incident, found *model.Probl
 	for _, name := range h.Components {
 		seen := map[int64]bool{}
 		for _, i := range inside[name] {
-			overlaps := seen[i.Start.Unix()] && h.units[name] <= 1
+			overlaps := (seen[i.Start.Unix()] && !i.isDated() || i.lacksRoom) && h.units[name] <= 1
 			if i.dayOnly && (overlaps || i.End.Equal(i.Start)) {
 				found.Report(model.Warning, "W150", i.at, "Add the time of day to each date.",
 					"The downtime may be too low, because incidents without a time of day overlap or have no length.")

@@ -102,7 +102,7 @@ func (h *History) Time(text string) (time.Time, error) {
 // Incidents returns the incidents in the order of the table. A row that names three components gives three incidents.
 // An incident that is open in the last check of a polled log ends when that check expires.
 func (h *History) Incidents() []Incident {
-	list := slices.Clone(h.incidents)
+	list := slices.Clone(h.written())
 	for k := range list {
 		list[k].End = cmp.Or(list[k].End, list[k].knownUntil)
 	}

@@ -141,6 +141,9 @@ func findEvents(list []Incident, slack time.Duration) []event {
 
 // coincides reports whether an incident that begins during i covers nearly the same time, to within slack.
 func (i Incident) coincides(later *Incident, slack time.Duration) bool {
+	if i.isDated() || later.isDated() {
+		return i.at == later.at
+	}
 	common := earliest(i.End, later.End).Sub(later.Start)
 	combined := latest(i.End, later.End).Sub(i.Start)
 	return combined-common <= slack && common.Seconds() >= leastOverlap*combined.Seconds()
