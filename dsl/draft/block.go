@@ -247,3 +247,13 @@ func (u *update) wordCounts() map[string]int {
 	}
 	return count
 }
+
+// clausesNaming returns the clauses of a service in which a name appears.
+func (u *update) clausesNaming(service, name string) []syntax.Clause {
+	b := u.find(service)
+	if b == nil {
+		return nil
+	}
+	clauses, _ := clausesOf(b)
+	return slices.DeleteFunc(slices.Clone(clauses), func(c syntax.Clause) bool { return !wordsOf([]byte(u.codeOf(c)))[name] })
+}

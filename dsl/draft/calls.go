@@ -179,7 +179,7 @@ func callComment(c *topology.Call) string {
 		percent := plainDecimal(significant(100*c.Failures, 2))
 		return observed.prefixComment(percent + " % of " + calls + " failed")
 	case c.Seen > 0:
-		return observed.prefixComment(calls)
+		return observed.prefixComment(strings.TrimSpace(calls + " " + c.Evidence))
 	}
 	return ""
 }

@@ -110,7 +110,7 @@ func (u *update) placeInCloud() *cloudPlace {
 		isZones := d.Kind == "domain" && d.Size != nil && d.Place != nil && record.byName[d.Name.Text] != nil
 		if isZones && (region == "" || u.sourceOf(d.Place) == region) {
 			place := &cloudPlace{region: u.sourceOf(d.Place), zones: d.Name.Text}
-			if b := u.find(clusterZones); b != nil {
+			if b := u.find(clusterZones); b != nil && u.paramUses()[clusterZones] > 0 {
 				place.hasOneZone = strings.HasSuffix(u.codeOf(b.statement), "= 1")
 				place.zoneSelector = " x " + clusterZones
 			}

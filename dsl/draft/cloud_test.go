@@ -63,7 +63,7 @@ func TestUpdateCloud(t *testing.T) {
 		"edits stay": {
 			edits:  []string{"60d (20d to 180d)", "9d", "needs db, mail", "needs db\n  optional mail", "3y ", "7y "},
 			change: single,
-			checks: []string{"crash = 9d", "optional mail", "every 7y", `component db "RDS" in zone[1]`, "!aws-rds-failover"},
+			checks: []string{"crash = 9d", "optional mail", "every 7y", `component db "RDS" in zone[1]`, "!switch aws-rds-failover", "param aws-rds-failover"},
 		},
 		"edited store": {
 			edits:  []string{"switch aws-rds-failover", "switch aws-rds-failover succeeds 98% else 30m"},

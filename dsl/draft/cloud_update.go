@@ -29,7 +29,7 @@ var (
 //   - In a service, only the replicas and dependencies that have changed in the files are replaced.
 //   - Any other changed declaration is replaced. If the user has edited it, that version is kept as a comment.
 //     An edited param keeps its value.
-//   - A declaration that is gone is removed, unless the user has edited it or something still refers to it.
+//   - A declaration that is gone is removed, unless it is a param, the user has edited it or something still refers to it.
 //   - Corrections of nines and new kinds of questions are treated as in [Update].
 //
 // It returns ErrNotFromTerraform if the model has no cloudRecord. It returns ErrOtherSystem if the last import had two
@@ -45,6 +45,7 @@ func UpdateCloud(text []byte, c *topology.Cloud) (updated []byte, changes []stri
 // updateCloudKeeping is UpdateCloud without the corrections of the kept declarations.
 func updateCloudKeeping(text []byte, c *topology.Cloud, kept []string) (outcome, error) {
 	m := &merge{update: newUpdate(text), awaited: map[string]bool{}}
+	original := m.update
 	m.uncorrected = kept
 	cloud := *c
 	if chosen := m.markedServices(tagEntry); cloud.Headline == "" && chosen != nil {
@@ -71,6 +72,8 @@ func updateCloudKeeping(text []byte, c *topology.Cloud, kept []string) (outcome,
 	m.addToServices()
 	m.addDeclarations()
 	m.removeDeclarations()
+	m.markUnusedParams(original)
+	m.apply()
 	m.updateTitles()
 	waiting := newCloudDrafter(&cloud).outline().waitingKeys(m.freshNotes(), m.lastRecord.notes)
 	if waiting != nil && bytes.Equal(m.text, text) && !m.changesHeadline(c.Headline) && m.hasRecordWithout(waiting) {
@@ -151,6 +154,8 @@ func (m *merge) replaceDeclarations() {
 	for _, now := range m.newRecord.entries {
 		was, s := m.lastRecord.byName[now.name], current[now.name]
 		switch {
+		case was == nil && s != nil && now.name == clusterZones: // it has outlived an earlier cluster
+			m.replaceDeclaration(s, &cloudEntry{checksum: m.checksumOf(s)}, now)
 		case was == nil: // it is new, which addDeclarations handles
 		case s == nil: // the user has deleted or moved it
 			if was.checksum != now.checksum && !isBoilerplate(m.generated[now.name]) {
@@ -539,7 +544,8 @@ func (m *merge) deleteObsolete() (kept []string) {
 	for _, e := range m.lastRecord.entries {
 		s := current[e.name]
 		stillInFiles := m.newRecord.byName[e.name] != nil
-		if s == nil || stillInFiles {
+		_, isParam := s.(*syntax.Param)
+		if s == nil || stillInFiles || isParam {
 			continue
 		}
 		isReferredTo := uses[e.name] > 1 // the declaration itself is one use of its name

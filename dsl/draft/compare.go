@@ -40,6 +40,7 @@ func Compare(file string, before, after []byte, headline []string) (notes []mode
 	lost = slices.Concat(
 		lostRoutes(was, now, headline),
 		lostServices(was, now, headline, renamed),
+		lostAddresses(was, now, headline),
 		lostWorkloads(was, now, headline),
 		lostDependencies(was, now, headline, renamed, hiding),
 		lostEvidence(was, now, headline, hiding),
@@ -134,14 +135,29 @@ func lostServices(was, now *update, headline []string, renamed map[string]string
 
 // isUnconfirmed reports whether caller needs callee in a clause that is marked [unconfirmed].
 func (u *update) isUnconfirmed(caller, callee string) bool {
-	b := u.find(caller)
-	if b == nil {
-		return false
+	isMarked := func(c syntax.Clause) bool { return u.markerAfter(c).tag == tagUnconfirmed }
+	return slices.ContainsFunc(u.clausesNaming(caller, callee), isMarked)
+}
+
+// lostAddresses returns the stores below the headline whose address the change has hidden, as long as the question
+// about that is open.
+func lostAddresses(was, now *update, headline []string) (lost []string) {
+	isOpened := map[string]bool{}
+	for _, c := range now.notes() {
+		isOpened[noteKey(c.Text)] = true
 	}
-	service, ok := b.statement.(*syntax.Service)
-	return ok && slices.ContainsFunc(service.Clauses, func(c syntax.Clause) bool {
-		return u.markerAfter(c).tag == tagUnconfirmed && wordsOf([]byte(u.codeOf(c)))[callee]
-	})
+	for _, c := range was.notes() {
+		delete(isOpened, noteKey(c.Text))
+	}
+	reached := now.below(headline...)
+	for caller, callees := range now.importedCalls() {
+		for _, callee := range callees {
+			if reached[caller] && isOpened[hiddenKey(caller, callee)] {
+				lost = append(lost, callee)
+			}
+		}
+	}
+	return lost
 }
 
 // lostWorkloads returns the workloads below the headline that the files no longer run or route requests to, although

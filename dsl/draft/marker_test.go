@@ -28,7 +28,7 @@ func TestRewordedComments(t *testing.T) {
 		t.Errorf("%q\n%s", changes, next)
 	}
 	top.Services[1].Spread = topology.OverZones
-	if next, _ := draft.Update([]byte(reworded), top); strings.Contains(string(next), "together") {
+	if next, _ := draft.Update([]byte(reworded), top); strings.Contains(string(next), "/ together") {
 		t.Errorf("the shared node is still there:\n%s", next)
 	}
 }

@@ -62,8 +62,7 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 		if f.Monitored {
 			updated = dropUnusedDefaults(updated)
 		}
-		// Unused components stay in the model, but unused default params are deleted.
-		updated = dropUnusedAssumptions(suppressUnusedWarnings(updated, replaced))
+		updated = u.withUnusedParams(suppressUnusedWarnings(updated, replaced))
 	}
 	return updated, u.changes
 }

@@ -294,7 +294,6 @@ func (u *update) dropObsolete(text []byte) []byte {
 		// Comparing whole lines keeps a declaration that the user has commented on.
 		if singleSpaced(string(text[from:to])) == singleSpaced(u.before.shared[name]) {
 			next.deleteBytes(from, to)
-			u.removedClauses = true
 			u.report("Removed %s, which is no longer used.", name)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 // NewMonitored returns a model for a Monitored topology, with the failures in f.
 func NewMonitored(t *topology.Topology, f *history.Fit) []byte {
 	text, _ := applyMonitored(newModel(t), t, f)
-	return suppressWarnings(text)
+	return suppressWarnings(withoutUnusedParams(text))
 }
 
 // UpdateMonitored is like Update for a Monitored topology. It also writes the failures in f, and the measured errors

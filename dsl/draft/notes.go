@@ -48,6 +48,7 @@ type member struct {
 	name          string
 	remark        string
 	callees       []string
+	guesses       []string // the callees for which the files have no evidence of a call
 	namesakes     []string // the replicated stores among the callees that only a similar name suggests
 	isPublic      bool     // users can call it
 	isApplication bool     // it needs a database to keep data
@@ -104,6 +105,9 @@ func (d *drafter) outline() *outline {
 		}
 		for _, c := range d.declaredCalls(s) {
 			m.callees = append(m.callees, d.nameOf(c.To))
+			if c.Source == topology.SourceName || isHiddenCall(*c) {
+				m.guesses = append(m.guesses, d.nameOf(c.To))
+			}
 			if c.Source == topology.SourceName && c.Doubt != "" && d.services[c.To].Instances > 1 {
 				m.namesakes = append(m.namesakes, d.nameOf(c.To))
 			}
@@ -130,6 +134,9 @@ func (d *cloudDrafter) outline() *outline {
 		m.isPublic = m.isApplication && !p.Background && (p.Public || p.Entry != "" || p.Kind == topology.Router)
 		for _, c := range p.Calls {
 			m.callees = append(m.callees, d.names[c.To])
+			if c.Doubt != "" {
+				m.guesses = append(m.guesses, d.names[c.To])
+			}
 		}
 		for _, route := range p.Routes {
 			for _, part := range route.Parts {
@@ -182,6 +189,17 @@ func (o *outline) withoutData() (names []string) {
 	return names
 }
 
+// aboveWithoutGuesses returns the given names, and the members that reach one of them without a guessed call.
+func (o *outline) aboveWithoutGuesses(names []string) map[string]bool {
+	callers := map[string][]string{}
+	for _, m := range o.members {
+		for _, callee := range without(m.callees, m.guesses) {
+			callers[callee] = append(callers[callee], m.name)
+		}
+	}
+	return reachable(names, func(name string) []string { return callers[name] })
+}
+
 // structureNotes returns the [public] note, and the questions that follow from the members and their calls.
 func (o *outline) structureNotes() []string {
 	public, databases, callers := o.index()
@@ -194,6 +212,7 @@ func (o *outline) structureNotes() []string {
 
 	callersOf := func(name string) []string { return callers[name] }
 	hasData := reachable(databases, callersOf)
+	showsData := o.aboveWithoutGuesses(databases)
 	// A database without a caller is the most likely answer.
 	slices.SortStableFunc(databases, func(a, b string) int { return cmp.Compare(len(callers[a]), len(callers[b])) })
 	const mostDatabases = 10
@@ -223,7 +242,7 @@ func (o *outline) structureNotes() []string {
 			notes = append(notes, questionNote(AboutData, text, m.name, databases...))
 		}
 		if o.mayBeHeadline(m, public, callers) {
-			lacksData := !hasData[m.name] && !reachesOtherFiles[m.name]
+			lacksData := !showsData[m.name] && !reachesOtherFiles[m.name]
 			if callees := possibleCallees(uncalled, reachable([]string{m.name}, callersOf), lacksData); callees != nil {
 				text := "Which services does " + m.name + " call? The files show no caller of " + listOf(callees) + "."
 				notes = append(notes, questionNote(AboutCallees, text, m.name, callees...))
@@ -393,9 +412,9 @@ func splitQuestion(m marker) (topic Topic, service, rest string) {
 // hostKey identifies the [not-modeled] comment about a call in a record.
 func hostKey(caller, host string) string { return checksum([]byte(caller + " calls " + host)) }
 
-// noteKeys returns the keys of the notes and of the [not-modeled] comments, for the record.
+// noteKeys returns the keys of the notes, the guessed stores and the [not-modeled] comments, for the record.
 func (d *drafter) noteKeys(notes []string) []string {
-	var keys []string
+	keys := d.hiddenKeys()
 	for _, note := range notes {
 		keys = append(keys, noteKey(note))
 	}

@@ -65,3 +65,10 @@ func waitingQuestions(text []byte, keys []string) (sentences []string) {
 	}
 	return sentences
 }
+
+// unrecordedGuesses returns the hiddenKeys that the record lacks and that belong to none of the notes. They can wait too.
+func (u *update) unrecordedGuesses(notes []string) []string {
+	return slices.DeleteFunc(without(u.hiddenKeys(), u.record.notes), func(key string) bool {
+		return slices.ContainsFunc(notes, func(note string) bool { return noteKey(note) == key })
+	})
+}

@@ -2,7 +2,9 @@ package draft
 
 import (
 	"fmt"
+	"slices"
 
+	"nines/dsl/syntax"
 	"nines/model/encoding/topology"
 )
 
@@ -21,9 +23,56 @@ func (u *update) keepBrokers(t *topology.Topology, s *topology.Service, name str
 	}
 }
 
+// dedicatedControllers maps the brokers of each Kafka cluster to its dedicated controllers, by their names in the files.
+func dedicatedControllers(t *topology.Topology) map[string]string {
+	controllers := map[string]string{}
+	for _, s := range t.Services {
+		if s.Partition == nil {
+			continue
+		}
+		for _, c := range s.Calls {
+			if to := t.Find(c.To); to != nil && to.Title == topology.Kafka && to.Partition == nil && !to.External {
+				controllers[s.Name] = to.Name
+			}
+		}
+	}
+	return controllers
+}
+
+// reportNewBrokers reports if s is new because an earlier release named its whole cluster after a controller.
+func (u *update) reportNewBrokers(s *topology.Service) {
+	if controllers := u.controllers[s.Name]; controllers != "" && !u.added[u.nameOf(controllers)] {
+		u.report("%s has only the controllers. Name %s in your own references to the cluster.",
+			u.nameOf(controllers), u.nameOf(s.Name))
+	}
+}
+
+// passControllersOn moves the call to the controllers from the brokers s to their callers, if the model has the brokers as
+// a bare `quorum`. That can have no dependency, and a service around it would rename its members.
+func (u *update) passControllersOn(t *topology.Topology, s *topology.Service, name, controllers string) {
+	if b := u.find(name); controllers == "" || b == nil || b.keyword != "quorum" {
+		return
+	}
+	isToControllers := func(c topology.Call) bool { return c.To == controllers }
+	s.Calls = slices.DeleteFunc(s.Calls, isToControllers)
+	for i := range t.Services {
+		caller := &t.Services[i]
+		for _, c := range caller.Calls {
+			if c.To == s.Name && !slices.ContainsFunc(caller.Calls, isToControllers) {
+				c.To = controllers
+				c.Group = ""
+				c.Optional = c.Optional || syntax.Has[*syntax.Uses](u.clausesNaming(nameFor(caller.Name), name))
+				caller.Calls = append(caller.Calls, c)
+			}
+		}
+	}
+	t.Assume(s.Name, "no requirement names "+name+", whose own results lack its controllers", importAnew)
+}
+
 // limitToPartition replaces the brokers of a Kafka cluster with the replicas of one partition. It returns the
 // questions about them. Any other service stays as it is. s keeps its Partition if it is to be a `quorum`.
-func limitToPartition(s *topology.Service, name string) (questions []topology.Question) {
+// hasControllers says that it has dedicated controllers.
+func limitToPartition(s *topology.Service, name string, hasControllers bool) (questions []topology.Question) {
 	p := s.Partition
 	if p == nil {
 		return nil
@@ -51,7 +100,7 @@ func limitToPartition(s *topology.Service, name string) (questions []topology.Qu
 	case p.Replicas == 0:
 		ask(fmt.Sprintf("the topics of %s have %d replicas, although the files give no replication factor and its default is 1",
 			name, s.Instances), "change its "+size+" to your min.insync.replicas and replication factor.")
-	case 2*(s.Instances-s.Needed) >= brokers: // never if the files show that the brokers are the controllers
+	case 2*(s.Instances-s.Needed) >= brokers && !hasControllers: // never if the files show that the brokers are the controllers
 		ask(fmt.Sprintf("the controllers of %s keep their majority with only %d of %d brokers up",
 			name, brokers-s.Instances+s.Needed, brokers), "require a majority of its replicas.")
 	}

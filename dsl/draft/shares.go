@@ -45,7 +45,7 @@ func (u *update) isRefuted(clause syntax.Clause, c *topology.Call) bool {
 }
 
 // countsPattern matches what callComment writes after its marker.
-var countsPattern = regexp.MustCompile(`^ ([\d.]+ % of (\d+|the) calls? failed|\d+ calls?)`)
+var countsPattern = regexp.MustCompile(`^ ([\d.]+ % of (\d+|the) calls? failed|\d+ calls?( through other services)?)`)
 
 // replaceKeepingRemark is like replaceClause, but keeps the text that the user has added to a comment from traces.
 func (u *update) replaceKeepingRemark(clause syntax.Node, lines string) {

@@ -11,9 +11,12 @@ import (
 )
 
 // This file connects a setting whose address is hidden with the only store in the files that fits it and has no caller.
+// Only a service that is new to the model gets such a guess, because its owner has reviewed the others.
 
 // hiddenDoubt ends the comment of such a call. It is read again, so it must never change.
 const hiddenDoubt = " may hide its address, and no other application calls it"
+
+func isHiddenCall(c topology.Call) bool { return strings.HasSuffix(c.Doubt, hiddenDoubt) }
 
 // family turns the title of some software into that of the software which it can replace.
 var family = strings.NewReplacer("MariaDB", "MySQL", "Valkey", "Redis", "OpenSearch", "Elasticsearch").Replace
@@ -72,14 +75,16 @@ func (u *update) withHiddenStores(t *topology.Topology, o *outline) (_ *topology
 	_, _, callers := o.index()
 	byName := map[string]*topology.Service{}
 	t = renameCallees(t, nil)
-	var uncalled []*topology.Service
+	var inFiles []*topology.Service // the stores
+	isUncalled := map[string]bool{}
 	for i := range t.Services {
 		s := &t.Services[i]
 		name := o.nameOf(s.Name)
 		byName[name] = s
 		isOfTool := o.usedByTools[s.Name] || slices.ContainsFunc(s.Merged, func(member string) bool { return o.usedByTools[member] })
-		if s.IsStore() && !s.External && callers[name] == nil && !isOfTool {
-			uncalled = append(uncalled, s)
+		if s.IsStore() && !s.External {
+			inFiles = append(inFiles, s)
+			isUncalled[name] = callers[name] == nil && !isOfTool
 		}
 	}
 	for i, hint := range hints {
@@ -88,7 +93,16 @@ func (u *update) withHiddenStores(t *topology.Topology, o *outline) (_ *topology
 		if named := namedFamily(hint.Subject); named != "" {
 			fits = func(s *topology.Service) bool { return familyOf(s) == named }
 		}
-		stores := slices.DeleteFunc(slices.Clone(uncalled), func(s *topology.Service) bool { return !fits(s) })
+		isNew := u.recorded[hint.caller] == nil && u.blocks[hint.caller] == nil
+		var stores []*topology.Service
+		for _, s := range inFiles {
+			name := o.nameOf(s.Name)
+			hadCall := u.record.services[hint.caller].hasCall(name)
+			mayCall := isUncalled[name] && (isNew || hadCall) || hadCall && u.hasGuess(hint.caller, name)
+			if mayCall && fits(s) {
+				stores = append(stores, s)
+			}
+		}
 		caller := byName[hint.caller]
 		isHidden := hint.Kind == topology.UnknownSetting && !hint.IsReadable
 		if !isHidden || len(stores) != 1 || caller == nil || caller.IsStore() {
@@ -101,8 +115,12 @@ func (u *update) withHiddenStores(t *topology.Topology, o *outline) (_ *topology
 			callee := byName[o.nameOf(c.To)]
 			return callee != nil && fits(callee)
 		})
-		if hasStore || u.hasAnswered(o, hint, o.nameOf(stores[0].Name)) {
+		if hasStore {
 			continue
+		}
+		if store := o.nameOf(stores[0].Name); !isNew && u.reliesOn(hint.caller, store) {
+			t.Questions = append(t.Questions, topology.Assume(caller.Name, hiddenClaim(hint.caller, store),
+				"replace that dependency with what is behind "+hint.Subject+"."))
 		}
 		caller.Calls = append(caller.Calls, topology.Call{
 			To:     stores[0].Name,
@@ -116,22 +134,51 @@ func (u *update) withHiddenStores(t *topology.Topology, o *outline) (_ *topology
 	return t, unfitted
 }
 
-// hasAnswered reports whether the user has already said what is behind the setting of a hint, so that the import must
-// not guess that it is the store.
-func (u *update) hasAnswered(o *outline, hint databaseHint, store string) bool {
-	was := u.record.services[hint.caller]
-	if was == nil || was.hasCall(store) {
-		return false
+// hiddenClaim is the assumption for a dependency whose address has become hidden. The update keeps that dependency,
+// because it looks just like a guess of release 1.5 that the user has confirmed. The text must never change.
+func hiddenClaim(caller, store string) string {
+	return caller + " still needs " + store + ", although the files hide its address"
+}
+
+// hiddenKey returns the key of the note with the hiddenClaim. The record has it for every guess, so that the user who
+// confirms a guess is not asked again.
+func hiddenKey(caller, store string) string {
+	return noteKey(new(outline).noteFor(topology.Assume("", hiddenClaim(caller, store), "")))
+}
+
+// hiddenKeys returns the hiddenKey of each call from withHiddenStores.
+func (d *drafter) hiddenKeys() (keys []string) {
+	for _, s := range d.topology.Services {
+		for _, c := range s.Calls {
+			if isHiddenCall(c) {
+				keys = append(keys, hiddenKey(d.nameOf(s.Name), d.nameOf(c.To)))
+			}
+		}
 	}
-	if u.hasDependency(u.find(hint.caller), store) {
-		return true
+	return keys
+}
+
+// hasGuess reports whether the address of a store was already hidden from its caller at the last import.
+func (u *update) hasGuess(caller, store string) bool {
+	return slices.Contains(u.record.notes, hiddenKey(caller, store)) || u.guessComment(caller, store) != nil
+}
+
+// guessComment returns the comment that marks the dependency of caller on store as a guess, or nil.
+func (u *update) guessComment(caller, store string) *syntax.Comment {
+	for _, clause := range u.clausesNaming(caller, store) {
+		for _, c := range u.commentsAfter(clause.Extent().EndPos.Offset) {
+			if strings.HasSuffix(c.Text, hiddenDoubt) {
+				return c
+			}
+		}
 	}
-	if was.hasCall(unknownDatabase) {
-		return !u.hasUneditedPlaceholder() || !u.hasDependency(u.find(hint.caller), unknownDatabase)
-	}
-	key := noteKey(o.noteFor(hint.Question))
-	isOpen := slices.ContainsFunc(u.notes(), func(c *syntax.Comment) bool { return noteKey(c.Text) == key })
-	return slices.Contains(u.record.notes, key) && !isOpen
+	return nil
+}
+
+// reliesOn reports whether caller has a dependency on store that is neither soft nor marked as a guess.
+func (u *update) reliesOn(caller, store string) bool {
+	isSoft := syntax.Has[*syntax.Uses](u.clausesNaming(caller, store))
+	return u.hasDependency(u.find(caller), store) && !isSoft && u.guessComment(caller, store) == nil
 }
 
 // askAboutHiddenStore asks whether a service needs the store that withHiddenStores gave it. All callers of a store share
@@ -184,11 +231,11 @@ func (u *update) hasUneditedPlaceholder() bool {
 		linesOf(param) == singleSpaced(assumptionNamed("managed").text())
 }
 
-// formerFileHints returns a hint for each caller of an edited placeholder that has none among hints, if some file is
-// unread. Earlier releases took such a file for one of every service, and the user has since described what it needs.
+// formerFileHints returns a hint for each caller of the placeholder that has none among hints, if some file is
+// unread. Earlier releases took such a file for one of every service, and scenarios or edits may rely on the result.
 func (u *update) formerFileHints(o *outline, hints []databaseHint) (former []databaseHint) {
 	file := slices.IndexFunc(o.questions, func(q topology.Question) bool { return databaseHint{Question: q}.isFile() })
-	if file < 0 || u.record.services[unknownDatabase] == nil || u.hasUneditedPlaceholder() {
+	if file < 0 || u.record.services[unknownDatabase] == nil {
 		return nil
 	}
 	for _, name := range o.withoutData() {
@@ -224,7 +271,6 @@ func (u *update) withoutPlaceholder(text []byte) []byte {
 			next.deleteBytes(c.Pos.Offset+at, c.EndPos.Offset)
 		}
 	}
-	u.removedClauses = true
 	u.report("Removed %s, which is no longer used.", unknownDatabase)
 	return applyEdits(next.file, text, next.edits)
 }

@@ -1,6 +1,7 @@
 package draft_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -23,14 +24,16 @@ func decodeServices(t *testing.T, services string) *topology.Topology {
 const (
 	webWithHiddenAddress = `
   web: {image: web, ports: ["80:80"], environment: [DATABASE_URL]}`
+	webWithAddress = `
+  web: {image: web, ports: ["80:80"], environment: ["DATABASE_URL=postgres://pg/shop"]}`
 	uncalledPostgres = `
   pg: {image: postgres}`
 )
 
-// TestEditsKeepThePlaceholder checks that a guess replaces the placeholder only as an import wrote it.
+// TestEditsKeepThePlaceholder checks that an address removes the placeholder only as an import wrote it.
 func TestEditsKeepThePlaceholder(t *testing.T) {
 	original := string(draft.New(decodeServices(t, webWithHiddenAddress)))
-	top := decodeServices(t, webWithHiddenAddress+uncalledPostgres)
+	top := decodeServices(t, webWithAddress+uncalledPostgres)
 	if updated, _ := draft.Update([]byte(original), top); strings.Contains(string(updated), "unknown-database") {
 		t.Errorf("an unedited placeholder stays:\n%s", updated)
 	}
@@ -42,22 +45,22 @@ func TestEditsKeepThePlaceholder(t *testing.T) {
 		{"a value)\n", "a value), see the wiki\n"},
 		{"= 99.98%", "= 99.95%"},
 		{"(99.9% to", "(99% to"},
-		{"needs unknown-database", "needs unknown-database hits 50%"},
+		{"needs unknown-database", "optional unknown-database"},
 		{"needs unknown-database", "needs unknown-database  # outside"},
 	} {
 		edited := strings.Replace(original, edit[0], edit[1], 1)
 		updated, _ := draft.Update([]byte(edited), top)
-		for _, want := range []string{edit[1], "needs unknown-database"} {
-			if !strings.Contains(string(updated), want) || strings.Contains(string(updated), "needs pg") {
+		for _, want := range []string{edit[1], "component unknown-database"} {
+			if !strings.Contains(string(updated), want) {
 				t.Errorf("after the edit %q:\n%s", edit, updated)
 			}
 		}
 	}
 }
 
-// TestEditedPlaceholderOutlivesItsHint moves an unread file to another service, which is how a model of an earlier release
+// TestPlaceholderOutlivesItsHint moves an unread file to another service, which is how a model of an earlier release
 // loses its hint.
-func TestEditedPlaceholderOutlivesItsHint(t *testing.T) {
+func TestPlaceholderOutlivesItsHint(t *testing.T) {
 	const services = `
   web: {image: web, ports: ["80:80"]}
   worker: {image: worker, env_file: worker.env}`
@@ -65,10 +68,10 @@ func TestEditedPlaceholderOutlivesItsHint(t *testing.T) {
 	for i := range earlier.Questions {
 		earlier.Questions[i].Service = ""
 	}
-	for repair, isKept := range map[string]bool{"1h": false, "7h": true} {
+	for _, repair := range []string{"1h", "7h"} {
 		text := strings.Replace(string(draft.New(earlier)), "managed repair 1h", "managed repair "+repair, 1)
 		updated, _ := draft.Update([]byte(text), decodeServices(t, services))
-		if strings.Contains(string(updated), "unknown-database") != isKept {
+		if !strings.Contains(string(updated), "needs unknown-database") {
 			t.Errorf("with repair %s:\n%s", repair, updated)
 		}
 	}
@@ -121,21 +124,63 @@ func TestApplicationKeepsNoTools(t *testing.T) {
 	}
 }
 
-// TestLoneController checks that the only controller of Kafka is a single point, and that its brokers are not.
-func TestLoneController(t *testing.T) {
-	const services = `
-  kafka1: &broker {image: apache/kafka, environment: {KAFKA_DEFAULT_REPLICATION_FACTOR: 3, KAFKA_PROCESS_ROLES: broker}}
-  kafka2: *broker
-  kafka3: *broker`
-	const controller = `
-  kafka4: {image: apache/kafka, environment: {KAFKA_PROCESS_ROLES: controller}}`
-	top := decodeServices(t, services+controller)
-	if text := string(draft.New(top)); !strings.Contains(text, "1 of container-not-restarted x 1") {
-		t.Errorf("got\n%s", text)
+// TestOnlyNewServicesGetGuesses adds a fitting store to the files of a reviewed model.
+func TestOnlyNewServicesGetGuesses(t *testing.T) {
+	text := draft.New(decodeServices(t, webWithHiddenAddress))
+	text, changes := draft.Update(text, decodeServices(t, webWithHiddenAddress+uncalledPostgres))
+	checkModel(t, text, changes, []string{"needs unknown-database", "!needs pg"})
+	const api = "\n  api: {image: api, environment: [DATABASE_URL]}"
+	text, changes = draft.Update(text, decodeServices(t, webWithHiddenAddress+uncalledPostgres+api))
+	checkModel(t, text, changes, []string{"needs unknown-database", "needs pg"})
+}
+
+// TestGuessesStay checks that a guess outlives each answer, and the arrival of a second store that fits.
+func TestGuessesStay(t *testing.T) {
+	const services = webWithHiddenAddress + uncalledPostgres
+	original := draft.New(decodeServices(t, services))
+	for _, answer := range []string{"$0", "needs pg", "optional pg", ""} {
+		text := regexp.MustCompile(`needs pg.*`).ReplaceAll(original, []byte(answer))
+		if updated, changes := draft.Update(text, decodeServices(t, services)); string(updated) != string(text) {
+			t.Errorf("after %q, the same files change the model: %q", answer, changes)
+		}
+		updated, changes := draft.Update(text, decodeServices(t, services+"\n  other: {image: postgres:17}"))
+		checkModel(t, updated, changes, []string{"!unknown-database", "!needs other", "!still needs"})
 	}
-	referring := string(draft.New(decodeServices(t, services))) + "require kafka1 survives kafka1-members.container-not-restarted[3]\n"
-	if updated, _ := draft.Update([]byte(referring), top); strings.Contains(string(updated), " x 1") {
-		t.Errorf("a reference is broken, or advice removes brokers:\n%s", updated)
+}
+
+// TestHidingAnAddress checks that the versions are not comparable until the user has confirmed the dependency.
+func TestHidingAnAddress(t *testing.T) {
+	hidden := decodeServices(t, webWithHiddenAddress+uncalledPostgres)
+	shown := decodeServices(t, webWithAddress+uncalledPostgres)
+	onceGuessed, _ := draft.Update(draft.New(hidden), shown)
+	for _, before := range [][]byte{draft.New(shown), onceGuessed} {
+		after, _ := draft.Update(before, hidden)
+		if _, lost := draft.Compare("", before, after, []string{"web"}); len(lost) != 1 {
+			t.Errorf("lost %q in\n%s", lost, after)
+		}
+		confirmed, changes := draft.Update(regexp.MustCompile(`.*still needs.*\n`).ReplaceAll(after, nil), hidden)
+		if _, lost := draft.Compare("", before, confirmed, []string{"web"}); len(lost) != 0 || changes != nil {
+			t.Errorf("after the answer, lost %q and changed %q", lost, changes)
+		}
+	}
+}
+
+// TestGuessSilencesNoQuestion checks that a gateway whose only data is a guess is asked about the services behind it.
+func TestGuessSilencesNoQuestion(t *testing.T) {
+	const orders = "\n  orders: {image: orders, environment: [DATABASE_URL]}"
+	text := draft.New(decodeServices(t, webWithHiddenAddress+uncalledPostgres+orders))
+	checkModel(t, text, nil, []string{"[question: callees, web, orders]"})
+	for doubt, want := range map[string]string{"a security group": "callees, web, orders]", "": "!question: callees"} {
+		cloud := shopCloud(func(web, db *topology.Part, c *topology.Cloud) {
+			db.Database = true
+			web.Calls = []topology.Call{{To: db.Name, Doubt: doubt}}
+			orders := *web
+			orders.Name = "orders"
+			orders.Background = true
+			web.Public = true
+			c.Parts = append(c.Parts, orders)
+		})
+		checkModel(t, draft.NewCloud(cloud), nil, []string{want})
 	}
 }
 

@@ -191,6 +191,22 @@ func TestTracedRequests(t *testing.T) {
 	}
 }
 
+// TestSmallEntry checks that a few requests raise a dependency for their own entry, and hardly for another.
+func TestSmallEntry(t *testing.T) {
+	for _, admin := range [][]string{
+		{"15 admin(api(db))"},
+		{"8 admin(api(db))", "8 admin(api)"},
+		{"6 admin(api(db(disk)))", "6 admin(api(db))", "3 admin(api)"},
+	} {
+		r := record("all", append(admin, "15 web(api(db))", "135 web(api)")...)
+		text := draft.New(r.topology(t))
+		r.compare(t, text)
+		if hits := r.topology(t).Find("api").Calls[0].Hits; hits > 0.2 {
+			t.Errorf("%q raise the share of api to %g", admin, hits)
+		}
+	}
+}
+
 // TestOtherWork checks the work that is not for users: it counts as requests of the services that it calls.
 func TestOtherWork(t *testing.T) {
 	users := []string{"90 web(a)", "10 web(a(db))"}

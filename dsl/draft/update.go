@@ -27,8 +27,8 @@ import (
 //   - Changed probes and recovery settings are applied, unless the user has changed those values.
 //   - A call that is gone is removed if it still has the form in which it was imported.
 //
-// Nothing else is changed, and nothing that the user wrote is deleted. Services that are gone, and changes that have no
-// clear place in the model, are only reported.
+// Nothing else is changed, and neither a param nor anything that the user wrote is deleted. Services that are gone, and
+// changes that have no clear place in the model, are only reported.
 //
 // A correction of nines that would break a reference of the user's is only reported. So is a new kind of question, if
 // nothing else changes.
@@ -83,6 +83,7 @@ func updateKeeping(original []byte, t *topology.Topology, kept []string) outcome
 		keys = u.noteKeys(notes)
 	}
 	waiting := u.outline().waitingKeys(notes, u.record.notes)
+	waiting = append(waiting, u.unrecordedGuesses(notes)...)
 	if waiting != nil && bytes.Equal(text, original) && u.staysAsItIs(without(keys, waiting)) {
 		changes := slices.Clone(u.changes)
 		u.changes = append(changes, waitingQuestions(u.withNotes(text, notes, keys), waiting)...)
@@ -97,8 +98,12 @@ func (u *update) finish(notes, keys []string) []byte {
 	updated := u.dropObsolete(applyEdits(u.file, u.text, u.edits))
 	updated = u.withoutPlaceholder(updated)
 	updated = u.withNotes(updated, notes, keys)
-	if u.removedClauses {
-		updated = dropUnusedAssumptions(updated)
+	if !bytes.Equal(updated, u.text) {
+		next := newUpdate(updated)
+		next.markUnusedParams(u)
+		u.changes = append(u.changes, next.changes...)
+		u.updateRemarks(next)
+		updated = applyEdits(next.file, updated, next.edits)
 	}
 	if u.changes != nil && u.isDraft() {
 		updated = u.withSuppressions(updated)
@@ -207,6 +212,8 @@ type update struct {
 	settings      map[string]savedSettings // by name
 	before, after *drafter                 // previews of the files at the last import and now
 
+	controllers map[string]string // the result of dedicatedControllers
+
 	// The corrections of what earlier releases wrote. See corrections.go.
 	uncorrected []string // the names that must stay as they are
 	corrected   []string // the names that are corrected
@@ -218,7 +225,7 @@ type update struct {
 	added           map[string]bool // the names of new services
 	removedComments map[*syntax.Comment]bool
 	addedCall       bool // a call was added
-	removedClauses  bool // clauses were removed, so some params may now be unused
+	removedClauses  bool // clauses were removed, so some components may now be unused
 }
 
 // An otherRecord describes the records of other files that list a service.
@@ -356,6 +363,7 @@ func (u *update) addServices(added []*topology.Service) {
 	for _, s := range added {
 		declarations.WriteString(u.declaration(u.withWritableCalls(s)))
 		u.report("Added service %s.", u.nameOf(s.Name))
+		u.reportNewBrokers(s)
 	}
 	for _, a := range u.newAliases() {
 		declarations.WriteString(a.text())

@@ -139,7 +139,6 @@ func (u *update) updateCommonFailures(b *block, before, s *topology.Service, has
 		to := u.nextLineStart(from)
 		if line := key(string(u.text[from:to])); old[line] && !now[line] {
 			u.deleteBytes(from, to)
-			u.removedClauses = true
 		}
 		from = to
 	}
@@ -160,24 +159,6 @@ var spreadNames = map[topology.Spread]string{
 	topology.Anywhere:  "free to share a node",
 	topology.OverHosts: "spread over nodes",
 	topology.OverZones: "spread over zones",
-}
-
-// dropUnusedAssumptions returns the model text without the default params that nothing uses and the user has not
-// edited.
-func dropUnusedAssumptions(text []byte) []byte {
-	u := newUpdate(text)
-	uses := u.wordCounts()
-	for from := 0; from < len(text); {
-		to := u.nextLineStart(from)
-		for _, a := range assumptions {
-			// A name that appears only once appears only in its declaration.
-			if uses[a.name] == 1 && lineKey(string(text[from:to])) == lineKey(a.text()) {
-				u.deleteBytes(from, to)
-			}
-		}
-		from = to
-	}
-	return applyEdits(u.file, text, u.edits)
 }
 
 // runsOf returns the first `runs` clause of b, or nil if it has none.

@@ -155,6 +155,15 @@ func (u *update) partitionWarnings() map[string][]string {
 		}
 		codes[name+"-members"] = codes[name]
 	}
+	for brokers, controllers := range u.controllers {
+		pair := []string{u.nameOf(brokers), u.nameOf(controllers)}
+		for _, name := range pair {
+			if u.added[pair[0]] || u.added[pair[1]] { // Either may shrink as the update divides the cluster.
+				codes[name] = []string{smallQuorum, noRedundancy}
+				codes[name+"-members"] = codes[name]
+			}
+		}
+	}
 	return codes
 }
 

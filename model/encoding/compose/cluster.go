@@ -39,17 +39,22 @@ func (g *grouping) join(a, b *service) bool {
 }
 
 // leaders maps each service that is merged into another one to its leader, which is the first of its set in the
-// given order.
+// given order. The dedicated controllers of Kafka have a leader of their own.
 func (g *grouping) leaders(order func(a, b *service) int) map[*service]*service {
-	first := map[int]*service{} // by set
+	type role struct {
+		set          int
+		isController bool
+	}
+	roleOf := func(s *service) role { return role{set: g.find(s), isController: s.kafka.IsDedicated()} }
+	first := map[role]*service{}
 	for _, s := range g.services {
-		if leader := first[g.find(s)]; leader == nil || order(s, leader) < 0 {
-			first[g.find(s)] = s
+		if leader := first[roleOf(s)]; leader == nil || order(s, leader) < 0 {
+			first[roleOf(s)] = s
 		}
 	}
 	leaders := map[*service]*service{}
 	for _, s := range g.services {
-		if leader := first[g.find(s)]; leader != s {
+		if leader := first[roleOf(s)]; leader != s {
 			leaders[s] = leader
 		}
 	}
@@ -63,6 +68,7 @@ func (r *decoder) joinReplicas() {
 	byCalls := g.leaders(func(a, b *service) int { return cmp.Compare(g.position[a], g.position[b]) })
 	r.groupWatchedStores(g)
 	r.groupTwins(g)
+	r.connectKafka(g)
 	rank := func(s *service) int {
 		switch {
 		case s.isWatcher:
@@ -145,6 +151,7 @@ func (r *decoder) merge(leaders map[*service]*service) {
 		return
 	}
 	leaderOf := func(s *service) *service { return cmp.Or(leaders[s], s) }
+	r.adoptPrimaries(leaders)
 
 	// Add the followers' instances to their leaders, and set all calls aside.
 	followers := map[*service][]string{}
@@ -165,9 +172,6 @@ func (r *decoder) merge(leaders map[*service]*service) {
 			oldCalls[s] = nil // requests do not pass through it
 			continue
 		}
-		if leader.Partition != nil && s.Partition != nil {
-			leader.Partition = withControllersOf(leader, s)
-		}
 		leader.Instances += s.Instances
 		leader.tools += " " + s.tools
 		leader.Entry = cmp.Or(leader.Entry, s.Entry)
@@ -183,26 +187,37 @@ func (r *decoder) merge(leaders map[*service]*service) {
 			if to == nil {
 				to = undefinedService(c.To)
 			}
-			r.addCall(leaderOf(s), leaderOf(to), c)
+			if !s.kafka.IsDedicated() || to.Partition == nil { // A controller needs no broker.
+				r.addCall(leaderOf(s), leaderOf(to), c)
+			}
 		}
 	}
 }
 
-// withControllersOf returns the partition of a Kafka cluster that gains the members of s.
-func withControllersOf(cluster, s *service) *topology.Partition {
-	count := func(s *service) int { // a list of voters already has them all
-		if s.Partition.Controllers == topology.MaxInstances {
-			return s.Instances
+// adoptPrimaries gives the leader of each store the settings of its primary, or else of its alphabetically first member.
+// Which member leads can depend on the order of the files.
+func (r *decoder) adoptPrimaries(leaders map[*service]*service) {
+	rank := func(s *service) int {
+		isToPeer := func(c topology.Call) bool {
+			to := r.byName[c.To]
+			return to != nil && !to.isWatcher && sameStoreSoftware(s, to)
 		}
-		return s.Partition.Controllers
+		if s.followsPrimary || s.hasPrimary() && slices.ContainsFunc(s.Calls, isToPeer) {
+			return 1
+		}
+		return 0
 	}
-	p := *cluster.Partition
-	if s.Partition.Controllers == topology.MaxInstances {
-		p.Controllers = count(cluster) + count(s)
-	} else {
-		p.Controllers = max(count(cluster), count(s))
+	primaries := map[*service]*service{} // by leader
+	for s, leader := range leaders {
+		best := cmp.Or(primaries[leader], leader)
+		if s.isStore && !s.isWatcher && cmp.Or(rank(s)-rank(best), cmp.Compare(s.Name, best.Name)) < 0 {
+			primaries[leader] = s
+		}
 	}
-	return &p
+	for leader, primary := range primaries {
+		leader.primary = primary.Name
+		leader.StaysDown = primary.StaysDown
+	}
 }
 
 // askAboutReplicas asks about the sets of replicas for which the files have only circumstantial evidence, and about

@@ -3,7 +3,7 @@
 //
 // [Decode] loads and merges the files (files.go, project.go and variables.go), describes each service
 // (service.go), infers the calls (call.go, config.go and image.go), and merges replicas (cluster.go,
-// twins.go, programs.go and failover.go). The result is a topology.Topology.
+// twins.go, programs.go, kafka.go and failover.go). The result is a topology.Topology.
 //
 // This package is not meant for users. It stays public only so that existing programs keep compiling.
 //
@@ -40,6 +40,7 @@
 package compose
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -198,7 +199,7 @@ func (r *decoder) buildTopology() *topology.Topology {
 		} else if !s.mergedAsReplica {
 			// Set how the replicas of a data store work together, for example as a primary with standbys. That follows
 			// from the usual setup of its software (s.agreement), and from whether it has automatic failover.
-			s.ReplicateWith(s.Name, s.agreement, s.tools)
+			s.ReplicateWith(cmp.Or(s.primary, s.Name), s.agreement, s.tools)
 			s.Setting = r.scaleSetting(s)
 			s.Restart = r.restartSetting(s)
 			r.askAboutRestart(s)

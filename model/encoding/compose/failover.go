@@ -195,9 +195,7 @@ func (r *decoder) describeCluster(s *service) {
 	}
 	s.isStore = true
 	s.tools += " " + program
-	if s.Title == topology.Kafka {
-		s.Partition = r.partitionOf(s)
-	}
+	r.readKafka(s)
 }
 
 // askAboutClients asks about the services that call the members of a watched store, but none of its failover tools.

@@ -23,6 +23,9 @@ var (
 	// codeLocation matches the places in a container where programs usually are.
 	codeLocation = regexp.MustCompile(`(?i)^/usr/src/[^/]+$|\.war$|/((web)?apps?|application|src|source|code|scripts|functions?|` +
 		`server|service|api|project|workspace|opt|srv|www|html|htdocs|dist|build|bin|deployments)$`)
+
+	// dataLocation matches the places for logs and other data. They are often named after their program, as /var/log/app is.
+	dataLocation = regexp.MustCompile(`(?i)[/.]logs?(/|$)|^/(etc|run|tmp|var/(cache|lib|run|spool|tmp))/[^/.]+$`)
 )
 
 // codeOf returns a text that differs between services that may run different code from one image. It has the scripts in
@@ -46,7 +49,8 @@ func (r *decoder) codeOf(s *service) string {
 			return strings.HasPrefix(file+"/", target+"/")
 		}
 		isOnHost := strings.ContainsAny(source, "/.") // not the name of a volume
-		mayBeCode := slices.ContainsFunc(starts, isMounted) || codeLocation.MatchString(target) || script.MatchString(path.Base(target))
+		isNamedLikeCode := codeLocation.MatchString(target) || script.MatchString(path.Base(target))
+		mayBeCode := slices.ContainsFunc(starts, isMounted) || isNamedLikeCode && !dataLocation.MatchString(target)
 		if target != "." && (slices.ContainsFunc(scripts, isMounted) || isOnHost && mayBeCode) {
 			code = append(code, path.Clean(source)+":"+target)
 		}

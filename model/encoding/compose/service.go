@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/model"
+	"nines/model/encoding/internal/kraft"
 	"nines/model/encoding/topology"
 	"nines/model/encoding/yaml"
 )
@@ -32,6 +33,8 @@ type service struct {
 	isProxy         bool               // it forwards requests
 	isPooler        bool               // it forwards requests to a data store
 	agreement       topology.Agreement // how the replicas of its software work together
+	kafka           kraft.Server       // its role, if it runs Kafka
+	primary         string             // the name of the member that has its settings, if it is a merged store
 	tools           string             // the names that can show a failover tool
 	optional        bool               // its callers can do without it
 	mergedAsReplica bool               // it has been merged into another service as a replica
@@ -288,9 +291,7 @@ func (r *decoder) describe(s *service) {
 	s.image = r.imageOf(s)
 	s.environment = r.environment(s)
 	s.tools = r.toolNames(s)
-	if s.Title == topology.Kafka {
-		s.Partition = r.partitionOf(s)
-	}
+	r.readKafka(s)
 	if !s.isStore {
 		s.configs = r.configsOf(s)
 	}
@@ -349,16 +350,6 @@ func (r *decoder) toolNames(s *service) string {
 		}
 	}
 	return strings.Join(names, " ")
-}
-
-// partitionOf returns the replication settings in the environment and the command of a Kafka broker.
-func (r *decoder) partitionOf(s *service) *topology.Partition {
-	p := &topology.Partition{}
-	for _, v := range s.environment {
-		p.Read(v.name + "=" + v.value)
-	}
-	p.Read(r.commandOf(s))
-	return p
 }
 
 // declaresLowCriticality reports whether an environment variable says that callers can do without the service.

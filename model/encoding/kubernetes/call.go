@@ -539,3 +539,16 @@ func (d *decoder) addCall(from *pool, to string, call topology.Call) {
 		from.Calls[i] = call
 	}
 }
+
+func (p *pool) calls(to *pool) bool {
+	_, found := p.callIndex[to.Name]
+	return found
+}
+
+func (p *pool) removeCall(to *pool) {
+	p.Calls = slices.DeleteFunc(p.Calls, func(c topology.Call) bool { return c.To == to.Name })
+	clear(p.callIndex)
+	for i, c := range p.Calls {
+		p.callIndex[c.To] = i
+	}
+}

@@ -93,7 +93,9 @@ apiVersion: kafka.strimzi.io/v1beta2
 kind: Kafka
 metadata: {name: my}
 spec: {kafka: {version: 4.0.0}}`,
-			want: "my x3, is Kafka, stateful true, zonal true, detect 30, agreement 1\n",
+			want: "my x3, is Kafka, stateful true, zonal true, detect 30, agreement 1\n" +
+				"  my-controllers by KafkaNodePool\n" +
+				"my-controllers x5, is Kafka, stateful true, zonal true, detect 30, agreement 1\n",
 		},
 		{
 			name: "a route into another namespace",

@@ -39,6 +39,7 @@ type decoder struct {
 	byReference      map[reference][]object // the same objects, by kind and name
 	duplicates       []object               // objects that were ignored because they repeat an earlier one
 	ignoredDocuments []topology.Ignored     // the documents that are no objects
+	aboutFiles       []topology.Question    // see withoutOmitted
 	configs          map[int]*config        // the parsed ConfigMaps and Secrets, by object.index
 
 	workloads       []*workload           // the objects that run pods, such as Deployments
@@ -98,6 +99,7 @@ func (d *decoder) again() *decoder {
 	trial.byReference = d.byReference
 	trial.addressed = d.addressed
 	trial.entry = d.entry
+	trial.aboutFiles = d.aboutFiles
 	return trial
 }
 
@@ -112,10 +114,12 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 	for _, f := range files {
 		d.fileNames[filepath.Clean(f.Name)] = true
 	}
+	var documents []*yaml.Node
 	for _, f := range files {
-		for _, document := range d.Read(f.Name, f.Data) {
-			d.addObject(document)
-		}
+		documents = append(documents, d.Read(f.Name, f.Data)...)
+	}
+	for _, document := range d.withoutOmitted(documents, files) {
+		d.addObject(document)
 	}
 	if d.Failed {
 		return nil, d.Diagnostics
@@ -137,6 +141,7 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 
 // readObjects fills in d.topology, and stops after a step that finds an error.
 func (d *decoder) readObjects() {
+	d.topology.Questions = append(d.topology.Questions, d.aboutFiles...)
 	steps := []func(){
 		d.findWorkloads,
 		d.keepPlatformIfAlone,
@@ -146,6 +151,9 @@ func (d *decoder) readObjects() {
 		d.findCalls,
 		d.readPolicies,
 		d.accountForSettings,
+		d.connectControllers,
+		d.connectSentinels,
+		d.askAboutWatchers,
 		d.finish,
 		d.findSettings,
 	}
@@ -185,6 +193,8 @@ func (d *decoder) reportNoServices(files []topology.File) {
 	help := "Import files with Deployments, StatefulSets or Pods, such as the output of `kubectl get all -o yaml`."
 	message := "The manifests contain no workload that serves requests"
 	switch {
+	case d.aboutFiles != nil:
+		help = "Add the files with the workloads to the `resources` of the kustomization, or import them by name."
 	case d.sawComposeFile:
 		help = "If this is a Compose file, use `nines import compose`."
 	case kinds == nil:
@@ -275,8 +285,7 @@ func (d *decoder) ignoreDocument(n *yaml.Node) {
 // reports an error. If the map looks like a Compose file, it sets d.sawComposeFile. It ignores any other map, such as
 // Helm values.
 func (d *decoder) inspectNonObject(n *yaml.Node) {
-	isKustomization := strings.HasPrefix(filepath.Base(n.Pos().File), "kustomization.y") // .yaml or .yml
-	if isKustomization && d.needsBuild(n) {
+	if isKustomization(n) && d.needsBuild(n) {
 		d.rejectKustomization(n)
 	} else if n.Get("services").IsMap() {
 		d.sawComposeFile = true
@@ -305,42 +314,6 @@ func (d *decoder) register(o object) {
 // isInvalidInName reports whether c cannot appear in the name of an object. Letters, digits and "-_.:" are valid.
 func isInvalidInName(c rune) bool {
 	return !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune("-_.:", c)
-}
-
-// rejectKustomization reports the error that the kustomization n must be built before it is imported.
-func (d *decoder) rejectKustomization(n *yaml.Node) {
-	folder := filepath.Dir(n.Pos().File)
-	d.Report(model.Error, "E133", n.Pos(), "Run `kustomize build "+shellFolder(folder)+" | nines import kubernetes -`.",
-		"This kustomization must be built before it can be imported, because it changes manifests or includes others.")
-}
-
-// harmlessKeys are the keys of a kustomization that do not change the imported result.
-var harmlessKeys = []string{
-	"apiVersion", "kind", "metadata", "resources", "namespace", "labels",
-	"commonLabels", "commonAnnotations", "images", "buildMetadata", "sortOptions",
-}
-
-// needsBuild reports whether a kustomization requires `kustomize build`. It does if it has a key outside
-// harmlessKeys, such as a patch or a generator. It also does if one of its resources is anything but a YAML or JSON
-// file in the same folder, or an imported one below it.
-func (d *decoder) needsBuild(kustomization *yaml.Node) bool {
-	for key, value := range kustomization.Entries() {
-		if !slices.Contains(harmlessKeys, key.Text()) {
-			return true
-		}
-		if key.Text() != "resources" {
-			continue
-		}
-		for _, item := range value.Items() {
-			path := item.Text()
-			isManifest := slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(path))
-			isImported := filepath.IsLocal(path) && d.fileNames[filepath.Join(filepath.Dir(item.Pos().File), path)]
-			if !isManifest || strings.Contains(path, "/") && !isImported {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // objectsOf returns the objects of the given kinds, in file order.

@@ -1,9 +1,12 @@
 package kubernetes
 
 import (
+	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
+	"nines/model/encoding/internal/kraft"
 	"nines/model/encoding/topology"
 	"nines/model/encoding/yaml"
 )
@@ -40,14 +43,16 @@ func (d *decoder) settingsOf(w *workload, container *yaml.Node) (settings []stri
 }
 
 // strimziPartition returns the replication settings of a Strimzi cluster with a number of brokers. If the files have
-// topics for it, the topic with the fewest spare replicas counts.
+// topics for it, the topic with the fewest spare replicas counts, and among those the one that needs the most.
 func (d *decoder) strimziPartition(kafka object, brokers int) *topology.Partition {
 	spec := tryGet(kafka.Node, "spec", "kafka")
 	defaults := topology.Partition{HasRacks: tryGet(spec, "rack") != nil}
 	readKafkaConfig(&defaults, tryGet(spec, "config"))
-	defaults.Controllers = d.controllersAmongBrokers(kafka)
+	if controllers, dedicated := d.strimziControllers(kafka); dedicated == nil {
+		defaults.Controllers = controllers
+	}
 	weakest := &defaults
-	fewest := brokers
+	fewest, most := brokers, 0 // its spare replicas, and all of them
 	for _, o := range d.objectsOf("KafkaTopic") {
 		if strimziCluster(o) != kafka.name || !namespacesMatch(o.namespace, kafka.namespace) {
 			continue
@@ -58,7 +63,9 @@ func (d *decoder) strimziPartition(kafka object, brokers int) *topology.Partitio
 			topic.Read("default.replication.factor=" + replicas.Text())
 		}
 		readKafkaConfig(&topic, tryGet(o.Node, "spec", "config"))
-		if needed, replicas := topic.Size(brokers); replicas-needed < fewest {
+		needed, replicas := topic.Size(brokers)
+		if cmp.Or(replicas-needed-fewest, most-replicas) < 0 {
+			most = replicas
 			weakest = &topic
 			fewest = replicas - needed
 		}
@@ -66,24 +73,87 @@ func (d *decoder) strimziPartition(kafka object, brokers int) *topology.Partitio
 	return weakest
 }
 
-// controllersAmongBrokers returns the number of the controllers of a Strimzi cluster, if some of them are brokers too.
-// Otherwise it returns 0.
-func (d *decoder) controllersAmongBrokers(kafka object) (controllers int) {
-	areBrokers := false
+// strimziControllers returns the number of the controllers of a Strimzi cluster, and its node pools that have only that role.
+func (d *decoder) strimziControllers(kafka object) (controllers int, dedicated []object) {
 	for _, o := range d.objectsOf("KafkaNodePool") {
 		roles := tryGet(o.Node, "spec", "roles").Items()
 		has := func(role string) bool {
 			return slices.ContainsFunc(roles, func(n *yaml.Node) bool { return n.Text() == role })
 		}
 		if strimziCluster(o) == kafka.name && o.namespace == kafka.namespace && has("controller") {
-			controllers += tryGet(o.Node, "spec", "replicas").Int(1)
-			areBrokers = areBrokers || has("broker")
+			replicas := tryGet(o.Node, "spec", "replicas").Int(1)
+			controllers += replicas
+			if replicas > 0 && !has("broker") {
+				dedicated = append(dedicated, o)
+			}
 		}
 	}
-	if !areBrokers {
-		return 0
+	return controllers, dedicated
+}
+
+// addStrimziControllers adds a pool for the quorum of a cluster that has dedicated controllers, and returns it or nil.
+// A broker that votes too is in both pools, which is pessimistic.
+func (d *decoder) addStrimziControllers(kafka object, brokers *pool) *pool {
+	controllers, dedicated := d.strimziControllers(kafka)
+	if dedicated == nil {
+		return nil
 	}
-	return controllers
+	p := &pool{namespace: brokers.namespace, fileOrder: brokers.fileOrder}
+	p.Service = topology.Service{
+		Title:     topology.Kafka,
+		Pos:       dedicated[0].Pos(),
+		Instances: controllers,
+		Detect:    brokers.Detect,
+		Stateful:  true,
+		Zonal:     true,
+		Node:      brokers.Node,
+	}
+	p.Replicate("", topology.Majority, true)
+	if controllers > 1 && p.Node == "" {
+		p.Spread = topology.OverZones
+		for _, o := range dedicated { // The template of a node pool replaces that of its cluster.
+			rules := cmp.Or(tryGet(o.Node, "spec", "template"), tryGet(kafka.Node, "spec", "kafka"))
+			p.Spread = min(p.Spread, widestSpreadIn(rules, controllers))
+		}
+	}
+	d.assignName(p, brokers.Name+"-controllers")
+	d.pools = append(d.pools, p)
+	return p
+}
+
+// kafkaRole returns the role of w, or the zero value if it does not run Kafka.
+func (d *decoder) kafkaRole(w *workload) (server kraft.Server) {
+	if w.software.Title == topology.Kafka {
+		server.Read(strings.Join(d.settingsOf(w, w.main), "\n"))
+	}
+	return server
+}
+
+// connectControllers makes the brokers of Kafka need their dedicated controllers. Brokers that have no address of a
+// controller get the only ones in their namespace.
+func (d *decoder) connectControllers() {
+	for _, resource := range d.operatedResources {
+		if brokers := resource.pools[0]; brokers.Partition != nil {
+			if quorum := d.addStrimziControllers(resource.object, brokers); quorum != nil {
+				d.addCall(brokers, quorum.Name, topology.Call{Source: "KafkaNodePool", Pos: quorum.Pos})
+			}
+		}
+	}
+	quorums := map[string][]*pool{} // by namespace
+	var brokers []*pool
+	for _, w := range d.workloads {
+		if role := d.kafkaRole(w); role.IsDedicated() && w == w.pool.workloads[0] {
+			quorums[w.namespace] = append(quorums[w.namespace], w.pool)
+		} else if role.IsBroker && !role.IsController {
+			brokers = append(brokers, w.pool)
+		}
+	}
+	for _, p := range brokers {
+		if found := quorums[p.namespace]; len(found) == 1 && len(p.Calls) == 0 {
+			call := topology.Call{Source: "process.roles", Doubt: "no other controllers are in its namespace", Pos: p.Pos}
+			d.addCall(p, found[0].Name, call)
+		}
+	}
 }
 
 // readKafkaConfig applies a map of Kafka's properties to p.

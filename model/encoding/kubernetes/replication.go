@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -14,7 +15,7 @@ import (
 // readReplication decides whether the pods of p can take each other's place, and how they work together.
 func (d *decoder) readReplication(p *pool) {
 	w := p.workloads[0]
-	if p.Title == topology.Kafka {
+	if p.Title == topology.Kafka && !d.kafkaRole(w).IsDedicated() {
 		p.Partition = d.partitionOf(w)
 	}
 	if p.Instances == 1 {
@@ -39,14 +40,24 @@ func (d *decoder) readReplication(p *pool) {
 		p.Remark = "pods that share a ReadWriteOnce claim share a node, and count as one"
 	case w.software.Agreement == topology.Majority:
 		hasFactor := p.Partition != nil && p.Partition.Replicas > 0
-		p.OwnDisks = !hasFactor && !d.namesPeers(w)
+		p.OwnDisks = !hasFactor && !d.kafkaRole(w).IsDedicated() && !d.namesPeers(w)
 	case w.software.Agreement == topology.Independent:
 		p.OwnDisks = p.Agreement == topology.Independent
 	}
 }
 
-// readSentinels applies the settings of the sentinels that run in the pods of p. It ignores those that run elsewhere,
-// because their number is unknown.
+// byRole orders the workloads of a pool, whose first one decides its software and replication. Known software comes
+// first, and read replicas last.
+func byRole(a, b *workload) int {
+	serving := func(w *workload) int { // Without a failover, only read replicas keep their second instance.
+		pair := topology.Service{Instances: 2}
+		pair.Replicate(w.name, topology.Primary, false)
+		return pair.Instances
+	}
+	return cmp.Or(cmp.Compare(b.software.Title, a.software.Title), serving(a)-serving(b), cmp.Compare(a.name, b.name))
+}
+
+// readSentinels applies the settings of the sentinels that run in the pods of p. For others, see connectSentinels.
 func (d *decoder) readSentinels(p *pool) {
 	w := p.workloads[0]
 	for _, c := range w.podSpec.Get("containers").Items() {
@@ -69,7 +80,7 @@ func settingsIn(n *yaml.Node) string {
 	return strings.Join(slices.DeleteFunc(textsIn(n), func(text string) bool { return len(text) >= longestSetting }), " ")
 }
 
-// askAboutWatchers asks about each pool that runs a failover tool for the store in another pool. The model has them as
+// askAboutWatchers asks about each pool that runs a failover tool for the store in another pool, if the model has them as
 // unrelated services.
 func (d *decoder) askAboutWatchers() {
 	tools := map[*pool]string{}
@@ -90,7 +101,7 @@ func (d *decoder) askAboutWatchers() {
 		for _, title := range topology.WatchedStores(tools[p]) {
 			stores = append(stores, byTitle[title]...)
 		}
-		if stores != nil {
+		if stores != nil && p.watched == nil {
 			slices.Sort(stores)
 			q := topology.Assume(p.Name, p.Name+" is a service of its own, and not the failover of "+strings.Join(stores, " or "),
 				"delete it, and give that store its callers, all replicas and `fails every crash repair 30s` for the failover.")

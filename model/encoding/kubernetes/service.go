@@ -30,6 +30,7 @@ type pool struct {
 	called               bool           // some pool calls it
 	healthChecks         int            // the number of addresses that it only uses for health checks
 	daemonWithoutService bool           // it is a DaemonSet without a Service
+	watched              []*pool        // the stores that it fails over, if it runs sentinels
 	callIndex            map[string]int // the index in Calls, by the name of the callee
 }
 
@@ -90,7 +91,6 @@ func (d *decoder) findPools() {
 	}
 	markUnselected(services)
 	d.nameOperatedPools()
-	d.askAboutWatchers()
 }
 
 // markUnselected marks the pools whose Services all ask for a label that the pods lack.
@@ -158,6 +158,8 @@ func coveringServices(services []*service, groupOf map[*workload]int, members ma
 //   - Some workloads have a narrower Service, and the wide one is not called, like a Service for metrics.
 //   - All have a narrower Service, and the wide one is headless or selects different images. A release and its canary
 //     run the same image.
+//
+// Sentinels and dedicated controllers never share a pool with the members that hold data.
 func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 	slices.SortStableFunc(services, func(a, b *service) int { return cmp.Compare(len(a.workloads), len(b.workloads)) })
 	narrowest := map[*workload]int{}              // for each workload: the fewest workloads that one of its Services selects
@@ -184,8 +186,11 @@ func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 		if haveOwnRoles || isBypassed && !d.poolsWidely {
 			continue
 		}
+		firsts := map[bool]*workload{}
 		for _, w := range s.workloads {
-			sets.Join(w.index, s.workloads[0].index)
+			holdsNoData := size > 1 && (w.runsSentinel() || d.kafkaRole(w).IsDedicated())
+			firsts[holdsNoData] = cmp.Or(firsts[holdsNoData], w)
+			sets.Join(w.index, firsts[holdsNoData].index)
 		}
 	}
 	groupOf := map[*workload]int{}
@@ -248,8 +253,11 @@ const assumedNodes = 3
 // [topology.Spread] among the workloads. It is stateful if any workload is a StatefulSet or has a disk. It is left out
 // of the model only if all the workloads are.
 func (d *decoder) addPool(workloads []*workload, services []string) {
+	name := poolName(workloads, services)
+	fileOrder := workloads[0].index
+	slices.SortStableFunc(workloads, byRole)
 	first := workloads[0]
-	p := &pool{namespace: first.namespace, workloads: workloads, count: first.count, fileOrder: first.index, leftOut: true}
+	p := &pool{namespace: first.namespace, workloads: workloads, count: first.count, fileOrder: fileOrder, leftOut: true}
 	p.Service = topology.Service{
 		Title:     first.software.Title,
 		Pos:       first.Pos(),
@@ -280,7 +288,7 @@ func (d *decoder) addPool(workloads []*workload, services []string) {
 	p.HasService = slices.ContainsFunc(services, func(name string) bool { return !isForMetrics(name) })
 	p.readPins()
 	p.readScheduling()
-	d.assignName(p, poolName(workloads, services))
+	d.assignName(p, name)
 	d.readReplication(p)
 	if p.Instances == 1 {
 		p.Spread = topology.Anywhere

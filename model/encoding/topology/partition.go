@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"nines/model/encoding/internal/kraft"
 )
 
 // This file describes the stores that keep each piece of data on only some of their members.
@@ -21,17 +23,12 @@ type Partition struct {
 	// The cluster needs a majority of its controllers, as "KRaft" in the documentation of Kafka says.
 	Controllers int
 
-	roles  string // process.roles, or "" if it is not set
-	voters int    // the length of controller.quorum.voters
+	server kraft.Server
 }
 
 // partitionSetting matches a setting of a Partition as a property, a flag or an environment variable, outside a comment.
 var partitionSetting = lazyRegexp(`(?i)#.*|(?:^|[\s"'=]|kafka_(?:cfg_)?)` +
 	`(default[._]replication[._]factor|min[._]insync[._]replicas|broker[._]rack)\w*["']?[ \t]*[=:][ \t]*["']?(\d{0,4})`)
-
-// controllerSetting is like partitionSetting, for the settings of the controllers.
-var controllerSetting = lazyRegexp(`(?i)#.*|(?:^|[\s"'=]|kafka_(?:cfg_)?)` +
-	`(process[._]roles|controller[._]quorum[._]voters)["']?[ \t]*[=:][ \t]*["']?((?:[^\s"',]+(?:, ?)?)*)`)
 
 // Read sets the fields of p that a text such as "min.insync.replicas=2" gives.
 func (p *Partition) Read(text string) {
@@ -46,21 +43,16 @@ func (p *Partition) Read(text string) {
 			p.HasRacks = true
 		}
 	}
-	for _, m := range controllerSetting().FindAllStringSubmatch(text, -1) {
-		switch name := strings.ToLower(m[1]); {
-		case strings.HasSuffix(name, "roles"):
-			p.roles = strings.ToLower(m[2])
-		case strings.HasSuffix(name, "voters"):
-			p.voters = strings.Count(m[2], "@")
-		}
-		switch {
-		case strings.Contains(p.roles, "controller"):
-			p.Controllers = cmp.Or(p.voters, MaxInstances)
-		case p.roles == "broker":
-			p.Controllers = 0
-		default: // a script may set the roles
-			p.Controllers = p.voters
-		}
+	if !p.server.Read(text) {
+		return
+	}
+	switch {
+	case p.server.IsController:
+		p.Controllers = cmp.Or(p.server.Voters, MaxInstances)
+	case p.server.IsBroker:
+		p.Controllers = 0
+	default: // a script may set the roles
+		p.Controllers = p.server.Voters
 	}
 }
 

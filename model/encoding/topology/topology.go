@@ -154,9 +154,10 @@ type Call struct {
 	Mix []float64
 
 	// These fields are set only in a Monitored topology.
-	Measured bool   // outages have shown Hits; otherwise it is the number of calls per request, up to 1
-	Retries  int    // how often the caller seems to repeat a call that got a random error
-	Evidence string // what those outages showed, for a comment
+	Measured bool // outages have shown Hits; otherwise it is the number of calls per request, up to 1
+	Retries  int  // how often the caller seems to repeat a call that got a random error
+
+	Evidence string // for a comment: what those outages showed, or that the traced calls are indirect
 }
 
 // Find returns the service with the given name, or nil if there is none.
@@ -221,6 +222,9 @@ func (t *Topology) expectsCaller(s *Service) bool {
 	calls := len(s.Calls)
 	if s.Behind { // one call is to the ingress controller
 		calls--
+	}
+	if slices.ContainsFunc(s.Calls, func(c Call) bool { return WatchedStores(c.Source) != nil && c.Pos == s.Pos }) {
+		return false // it is a failover tool, whose clients call its store
 	}
 	isApplication := s.Title == "" // only well-known software has a Title
 	return s.IsStore() || (isApplication && calls == 0)

@@ -11,11 +11,12 @@ import (
 // This file recognizes the requests of health checks. They are frequent and call little, so they would lower every share.
 
 // A probeKind says how sure it is that a span belongs to a health check.
-type probeKind uint8
+type probeKind int8
 
 const (
-	noProbe       probeKind = iota
-	possibleProbe           // users may call such a path too, so the shares must hold with and without each such request
+	userRequest probeKind = iota - 1 // a browser has sent it, so it is no probe even if it waits for one
+	noProbe
+	possibleProbe // users may call such a path too, so the shares must hold with and without each such request
 	certainProbe
 )
 
@@ -28,9 +29,16 @@ var (
 	// healthPath matches the other paths of health checks, but not one such as "health-plans".
 	healthPath = regexp.MustCompile(`(^|[/._])health([-_]?check|y|z)?($|[/.])`)
 
-	// probeWords suggest a probe or a scrape, if they begin a word of the user agent or end a fixed path.
+	// probeWords suggest a probe or a scrape, if they are a word of the user agent or end a fixed path.
 	probeWords = strings.Fields(`alive exporter health heartbeat live liveness metrics monitor ping probe prometheus
 		readiness ready status up`)
+
+	// monitorWords are no everyday words, so they also count at the start of a longer word of the user agent.
+	monitorWords = strings.Fields(`healthcheck healthmonitor healthprobe heartbeat liveness monitoring pingdom prober
+		prometheus readiness statuscake uptime`)
+
+	// apiRoot matches the folders at the start of a path that name no resource.
+	apiRoot = regexp.MustCompile(`^((api|v\d+|actuator|-)/)*`)
 
 	pathTags  = strings.Fields("http.route url.path http.target http.path url.full http.url")
 	agentTags = strings.Fields("user_agent.original http.user_agent user_agent http.request.header.user-agent")
@@ -48,38 +56,47 @@ func mayShowProbe(attributes tags) bool {
 
 // probeOf judges a span by its name, such as "GET /healthz", and by its decoded tags.
 func probeOf(name string, tag map[string]string) probeKind {
-	kind := probeAt(name[strings.LastIndexByte(name, ' ')+1:])
-	if len(tag) == 0 {
+	byAgent := noProbe
+	isBrowser := false
+	for _, key := range agentTags {
+		byAgent = max(byAgent, probeBy(tag[key]))
+		isBrowser = isBrowser || strings.HasPrefix(tag[key], "Mozilla/")
+	}
+	byPath := func(isBrowser bool) probeKind {
+		kind := probeAt(name[strings.LastIndexByte(name, ' ')+1:], isBrowser)
+		for _, key := range pathTags {
+			kind = max(kind, probeAt(tag[key], isBrowser))
+		}
 		return kind
 	}
-	for _, key := range pathTags {
-		kind = max(kind, probeAt(tag[key]))
-	}
-	for _, key := range agentTags {
-		if strings.HasPrefix(tag[key], "Mozilla/") { // Users may open even a reserved path in a browser.
-			kind = min(kind, possibleProbe)
-		}
-		kind = max(kind, probeBy(tag[key]))
+	kind := max(byAgent, byPath(isBrowser))
+	if isBrowser && kind == noProbe && byPath(false) != noProbe {
+		return userRequest
 	}
 	return kind
 }
 
 // probeBy judges a user agent.
 func probeBy(agent string) probeKind {
+	if agent == "" {
+		return noProbe
+	}
 	agent = strings.ToLower(agent)
 	if slices.ContainsFunc(probers, func(prober string) bool { return strings.HasPrefix(agent, prober) }) {
 		return certainProbe
 	}
-	for word := range strings.FieldsFuncSeq(agent, func(r rune) bool { return !unicode.IsLetter(r) }) {
-		if slices.ContainsFunc(probeWords, func(start string) bool { return strings.HasPrefix(word, start) }) {
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	for word := range strings.FieldsFuncSeq(agent, isSeparator) {
+		isMonitor := slices.ContainsFunc(monitorWords, func(start string) bool { return strings.HasPrefix(word, start) })
+		if isMonitor || slices.Contains(probeWords, strings.TrimRightFunc(word, unicode.IsDigit)) {
 			return possibleProbe
 		}
 	}
 	return noProbe
 }
 
-// probeAt judges a path, a URL or the name of a gRPC method.
-func probeAt(path string) probeKind {
+// probeAt judges a path, a URL or the name of a gRPC method. From a browser, one of the probeWords must be the whole path.
+func probeAt(path string, isBrowser bool) probeKind {
 	if path == "" {
 		return noProbe
 	}
@@ -89,11 +106,15 @@ func probeAt(path string) probeKind {
 	}
 	path = strings.Trim(path, "/")
 	last := path[strings.LastIndexByte(path, '/')+1:]
+	endsInWord := slices.Contains(probeWords, strings.TrimLeft(last, "_"))
 	isHealth := strings.Contains(path, "health")
 	switch {
 	case (isHealth || strings.HasSuffix(path, "z")) && probePath.MatchString(path): // The first tests only save time.
+		if isBrowser { // Users may open even a reserved path.
+			return possibleProbe
+		}
 		return certainProbe
-	case isHealth && healthPath.MatchString(path), slices.Contains(probeWords, strings.TrimLeft(last, "_")):
+	case isHealth && healthPath.MatchString(path), endsInWord && (!isBrowser || path == apiRoot.FindString(path)+last):
 		if !idInPath.MatchString(path) {
 			return possibleProbe
 		}
@@ -108,7 +129,7 @@ var idInPath = regexp.MustCompile(`/[0-9{:<]`)
 // the probe, but also to a user's request that checks a dependency. The store must be sorted.
 func (s *spanStore) markForwardedProbes() {
 	for x := range s.all {
-		if x.probe == noProbe {
+		if x.probe <= noProbe {
 			continue
 		}
 		parent := s.parentOf(x)

@@ -1,9 +1,12 @@
 package traces
 
 import (
+	"math"
 	"math/bits"
 	"math/rand/v2"
 	"slices"
+
+	"nines/model/encoding/topology"
 )
 
 // This file checks the shares against the traces as a whole. Each service of a model draws its calls by itself. So if two
@@ -140,8 +143,18 @@ func tracedReach(nodes []*node, nodeOf func(origin) *node) map[*node]map[*node]f
 	return traced
 }
 
-// raiseShares raises the shares of calls until the requests to entry reach each node as often as was traced.
-func raiseShares(entry *node, traced map[*node]float64) {
+// raiseShares raises the shares of calls until the requests to entry reach each node as often as was traced. A small
+// entry leaves the calls that other entries use as they are, and gets a dependency of its own instead.
+func raiseShares(entry *node, byEntry map[*node]map[*node]float64) {
+	traced := byEntry[entry]
+	isShared := func(e *edge) bool {
+		for other, reached := range byEntry {
+			if other != entry && (other == e.from || reached[e.from] > 0) {
+				return true
+			}
+		}
+		return false
+	}
 	reach := modelReach(entry)
 	isUsed := func(e *edge) bool { return e.from == entry || reach[e.from] > 0 && traced[e.from] > 0 }
 	// Callers come first, because their callees get the same further requests.
@@ -153,6 +166,11 @@ func raiseShares(entry *node, traced map[*node]float64) {
 			edges := partialCallsTo(n, isUsed)
 			if edges == nil {
 				break
+			}
+			if entry.isSmallEntry() && slices.ContainsFunc(edges, isShared) {
+				if own := entry.shortcutTo(n, traced[n]); own != nil {
+					edges = []*edge{own}
+				}
 			}
 			// The first term cannot overshoot. The second one limits the number of rounds.
 			step := max((traced[n]-reach[n])/float64(len(edges)), 0.001*float64(round))
@@ -173,6 +191,33 @@ func raiseShares(entry *node, traced map[*node]float64) {
 			reach = modelReach(entry)
 		}
 	}
+}
+
+// isSmallEntry reports whether no service calls n, and its requests are too few to say anything about other entries.
+func (n *node) isSmallEntry() bool { return n.callers == nil && n.requests.total() < minRequests }
+
+// shortcutTo returns the call from n to a node that a share of its requests reach. If there is none, it adds one that no
+// request makes yet. It returns nil if n has a soft dependency on the node.
+func (n *node) shortcutTo(to *node, share float64) *edge {
+	if i := slices.IndexFunc(n.calls, func(e *edge) bool { return e.to == to }); i >= 0 {
+		return n.calls[i]
+	}
+	if slices.ContainsFunc(n.service.Calls, func(c topology.Call) bool { return c.To == to.service.Name }) {
+		return nil
+	}
+	e := &edge{from: n, to: to, index: len(n.service.Calls)}
+	seed := uint64(e.index+1) << 32 // unlike that of any other choice which the requests of n meet
+	e.choice = &choice{edges: []*edge{e}, branches: distribution{{share: 1}}, seed: seed}
+	n.calls = append(n.calls, e)
+	to.callers = append(to.callers, e)
+	n.service.Calls = append(n.service.Calls, topology.Call{
+		To:       to.service.Name,
+		Source:   "traces",
+		Pos:      to.service.Pos,
+		Seen:     max(math.Round(share*float64(n.requests.total())), 1),
+		Evidence: "through other services",
+	})
+	return e
 }
 
 // callersFirst returns the nodes that entry leads to. Outside of cycles, each comes after all its callers.

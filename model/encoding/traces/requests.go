@@ -160,7 +160,7 @@ func (s *spanStore) findProfiles() {
 		s.profiles[i] = byName[id]
 	}
 	for x := range s.all {
-		if x.probe != noProbe {
+		if x.probe > noProbe {
 			continue
 		}
 		p := s.profiles[x.service]

@@ -18,6 +18,7 @@ const (
 
 // A node is a service of the topology, with the requests that reach it.
 type node struct {
+	service  *topology.Service // set by settleShares
 	requests requestSet
 	calls    []*edge
 	callers  []*edge
@@ -97,7 +98,8 @@ func (c *call) share(requests requestSet) float64 {
 // the node at which an origin begins, or nil.
 func settleShares(t *topology.Topology, nodes []*node, nodeOf func(origin) *node) {
 	var choices []*choice
-	for _, n := range nodes {
+	for i, n := range nodes {
+		n.service = &t.Services[i]
 		choices = append(choices, n.findChoices()...)
 	}
 	if choices == nil {
@@ -108,14 +110,16 @@ func settleShares(t *topology.Topology, nodes []*node, nodeOf func(origin) *node
 		c.simulate()
 	}
 	traced := tracedReach(nodes, nodeOf)
-	for _, entry := range nodes {
-		if traced[entry] != nil {
-			raiseShares(entry, traced[entry])
+	for _, areSmall := range []bool{false, true} { // What the large entries raise may be enough for the small ones.
+		for _, entry := range nodes {
+			if traced[entry] != nil && entry.isSmallEntry() == areSmall {
+				raiseShares(entry, traced)
+			}
 		}
 	}
-	for i, n := range nodes {
+	for _, n := range nodes {
 		for _, e := range n.calls {
-			call := &t.Services[i].Calls[e.index]
+			call := &n.service.Calls[e.index]
 			call.Hits = e.hits
 			call.Mix = e.choice.branchesWith(e)
 		}

@@ -257,13 +257,14 @@ func (s *spanStore) add(service int32, x *span) {
 		}
 		s.rootOperations[record.id] = int32(shortHash(name))
 	}
-	if x.Attributes != nil && !record.kind.sends() && (mayShowProbe(x.Attributes) || strings.Contains(name, "health")) {
-		tag = readTags(x.Attributes, probeTags...)
-	}
 	if parent != noID && record.kind != server && !strings.Contains(name, "/") {
 		name = "" // It is no path, but the name of a function or a topic.
 	}
 	if parent == noID || !record.kind.sends() {
+		record.probe = probeOf(name, tag)
+	}
+	if x.Attributes != nil && !record.kind.sends() && (record.probe != noProbe || mayShowProbe(x.Attributes)) {
+		tag = readTags(x.Attributes, probeTags...)
 		record.probe = probeOf(name, tag)
 	}
 

@@ -1,0 +1,77 @@
+package compose
+
+import (
+	"cmp"
+	"strings"
+
+	"nines/model/encoding/topology"
+)
+
+// This file divides a Kafka cluster into its brokers and its dedicated controllers.
+
+// readKafka reads the role of s, if it may run Kafka. A known broker also gets its replication settings.
+func (r *decoder) readKafka(s *service) {
+	if cmp.Or(s.Title, storeNamedFirst(s.Name).Title) != topology.Kafka {
+		return
+	}
+	var settings []string
+	for _, v := range s.environment {
+		settings = append(settings, v.name+"="+v.value)
+	}
+	text := strings.Join(append(settings, r.commandOf(s)), "\n")
+	s.kafka.Read(text)
+	if s.Title == topology.Kafka && !s.kafka.IsDedicated() {
+		s.Partition = &topology.Partition{}
+		s.Partition.Read(text)
+	}
+}
+
+// connectKafka gives all brokers of each cluster the same partition, and a call to its dedicated controllers.
+func (r *decoder) connectKafka(g *grouping) {
+	brokers, controllers := map[int][]*service{}, map[int][]*service{} // by set
+	for _, s := range r.services {
+		if set := g.find(s); s.kafka.IsDedicated() {
+			controllers[set] = append(controllers[set], s)
+		} else if s.Partition != nil || s.kafka.IsBroker {
+			brokers[set] = append(brokers[set], s)
+		}
+	}
+	for set, members := range brokers {
+		partition := weakestPartition(members)
+		for _, s := range members {
+			if s.Partition != nil {
+				s.Partition = partition
+			}
+			if controllers[set] == nil {
+				continue
+			}
+			partition.Controllers = 0
+			quorum := controllers[set][0]
+			r.addCall(s, quorum, topology.Call{Source: "process.roles", Pos: s.Pos})
+			if s.kafka.IsController { // It votes too. Its failures then count twice, which is pessimistic.
+				quorum.Instances += s.Instances
+			}
+		}
+	}
+}
+
+// weakestPartition returns the lowest replication factor and the highest min.insync.replicas that any broker sets.
+func weakestPartition(brokers []*service) *topology.Partition {
+	weakest := &topology.Partition{HasRacks: true}
+	unlisted := 0 // the controllers that have no list of voters
+	for _, s := range brokers {
+		p := cmp.Or(s.Partition, &topology.Partition{})
+		if p.Replicas > 0 {
+			weakest.Replicas = min(cmp.Or(weakest.Replicas, p.Replicas), p.Replicas)
+		}
+		weakest.InSync = max(weakest.InSync, p.InSync)
+		weakest.HasRacks = weakest.HasRacks && p.HasRacks
+		if p.Controllers == topology.MaxInstances {
+			unlisted += s.Instances
+		} else {
+			weakest.Controllers = max(weakest.Controllers, p.Controllers)
+		}
+	}
+	weakest.Controllers = max(weakest.Controllers, unlisted)
+	return weakest
+}

@@ -1,0 +1,102 @@
+package kubernetes
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"nines/model"
+	"nines/model/encoding/topology"
+	"nines/model/encoding/yaml"
+)
+
+func isKustomization(n *yaml.Node) bool {
+	if !tryGet(n, "kind").IsText() {
+		return n.IsMap() && strings.HasPrefix(filepath.Base(n.Pos().File), "kustomization.y") // .yaml or .yml
+	}
+	version := tryGet(n, "apiVersion")
+	return version.IsText() && strings.HasPrefix(version.Text(), "kustomize.config.k8s.io/") ||
+		version == nil && n.Get("kind").Text() == "Kustomization"
+}
+
+// withoutOmitted asks about each file of objects that the outermost kustomization above it does not list. It drops the
+// documents of that file, unless the user has named it or another kustomization lists it.
+func (d *decoder) withoutOmitted(documents []*yaml.Node, files []topology.File) []*yaml.Node {
+	listedIn := map[string][]string{} // by file: the folders of the kustomizations
+	hasList := map[string]bool{}      // by folder
+	hasObjects := map[string]bool{}   // by file
+	for _, n := range documents {
+		file := n.Pos().File
+		if !isKustomization(n) {
+			hasObjects[file] = hasObjects[file] || tryGet(n, "kind").IsText()
+			continue
+		}
+		for _, item := range n.Get("resources").Items() {
+			folder := filepath.Dir(file)
+			path := filepath.Join(folder, item.Text())
+			listedIn[path] = append(listedIn[path], folder)
+			hasList[folder] = true
+		}
+	}
+	isDropped := map[string]bool{}
+	for _, f := range files {
+		path := filepath.Clean(f.Name)
+		root := ""
+		for below := path; below != filepath.Dir(below) && filepath.Base(below) != ".."; below = filepath.Dir(below) {
+			if hasList[filepath.Dir(below)] {
+				root = filepath.Dir(below)
+			}
+		}
+		if root == "" || !hasObjects[f.Name] || slices.Contains(listedIn[path], root) {
+			continue
+		}
+		name, _ := filepath.Rel(root, path)
+		name = filepath.ToSlash(name)
+		q := topology.Assume("", name+" is deployed, although the kustomization omits it",
+			"import the output of `kustomize build` with --update.")
+		q.CanWait = true
+		if f.Implied && listedIn[path] == nil {
+			isDropped[f.Name] = true
+			q = topology.Assume("", name+" is not deployed, because the kustomization omits it",
+				"name that file after its folder, and import again with --update.")
+		}
+		d.aboutFiles = append(d.aboutFiles, q)
+	}
+	return slices.DeleteFunc(documents, func(n *yaml.Node) bool { return isDropped[n.Pos().File] && !isKustomization(n) })
+}
+
+// rejectKustomization reports the error that the kustomization n must be built before it is imported.
+func (d *decoder) rejectKustomization(n *yaml.Node) {
+	folder := filepath.Dir(n.Pos().File)
+	d.Report(model.Error, "E133", n.Pos(), "Run `kustomize build "+shellFolder(folder)+" | nines import kubernetes -`.",
+		"This kustomization must be built before it can be imported, because it changes manifests or includes others.")
+}
+
+// harmlessKeys are the keys of a kustomization that do not change the imported result.
+var harmlessKeys = []string{
+	"apiVersion", "kind", "metadata", "resources", "namespace", "labels",
+	"commonLabels", "commonAnnotations", "images", "buildMetadata", "sortOptions",
+}
+
+// needsBuild reports whether a kustomization requires `kustomize build`. It does if it has a key outside
+// harmlessKeys, such as a patch or a generator. It also does if one of its resources is anything but a YAML or JSON
+// file in the same folder, or an imported one below it.
+func (d *decoder) needsBuild(kustomization *yaml.Node) bool {
+	for key, value := range kustomization.Entries() {
+		if !slices.Contains(harmlessKeys, key.Text()) {
+			return true
+		}
+		if key.Text() != "resources" {
+			continue
+		}
+		for _, item := range value.Items() {
+			path := item.Text()
+			isManifest := slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(path))
+			isImported := filepath.IsLocal(path) && d.fileNames[filepath.Join(filepath.Dir(item.Pos().File), path)]
+			if !isManifest || strings.Contains(path, "/") && !isImported {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,97 @@
+package kubernetes_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"nines/model/encoding/kubernetes"
+	"nines/model/encoding/topology"
+)
+
+// servedPods returns a StatefulSet and its Service. container has the fields of its only container.
+func servedPods(name string, replicas int, container string) string {
+	return fmt.Sprintf(`
+--- {apiVersion: v1, kind: Service, metadata: {name: %[1]s}, spec: {selector: {app: %[1]s}}}
+--- {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: %[1]s}, spec: {replicas: %[2]d,
+  template: {metadata: {labels: {app: %[1]s}}, spec: {containers: [{%[3]s}]}}}}`, name, replicas, container)
+}
+
+// sketch describes the services of some files as in "web1>db db2 ?", with a question mark for each assumption.
+func sketch(t *testing.T, files ...topology.File) string {
+	t.Helper()
+	top, problems := kubernetes.Decode(files...)
+	if top == nil {
+		t.Fatal(problems)
+	}
+	var words []string
+	for _, s := range top.Services {
+		word := fmt.Sprint(s.Name, s.Instances)
+		for _, c := range s.Calls {
+			word += ">" + c.To
+		}
+		words = append(words, word)
+	}
+	for _, q := range top.Questions {
+		if q.Kind == topology.Assumption {
+			words = append(words, "?")
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+// TestMembersWithoutData checks the sentinels and controllers that have pods of their own.
+func TestMembersWithoutData(t *testing.T) {
+	web := func(address string) string {
+		return servedPods("web", 1, "image: web, env: [{name: STORE_ADDR, value: '"+address+"'}]")
+	}
+	redis := func(pods int) string { return servedPods("main", pods, "image: redis") }
+	guards := func(pods int) string {
+		return servedPods("guard", pods, "image: bitnami/redis-sentinel, env: [{name: REDIS_MASTER_HOST, value: main}]")
+	}
+	kafka := func(name string) string {
+		return servedPods(name, 3, "image: apache/kafka, env: [{name: KAFKA_PROCESS_ROLES, value: "+name+"}]")
+	}
+	client := web("guard:26379")
+	unnamed := servedPods("guard", 3, "image: redis, command: [redis-sentinel]")
+	other := servedPods("other", 1, "image: redis")
+	replica := servedPods("copy", 2, "image: redis, args: [--replicaof, main, '6379']")
+	both := servedPods("guard", 3, "image: redis, args: ['redis-server & redis-sentinel']")
+	for _, c := range []struct{ name, manifests, want string }{
+		{"no replica", client + redis(1) + guards(3) + other, "web1>main main1 guard3>main other1"},
+		{"a failover", client + redis(3) + guards(3), "web1>main main3 guard3>main"},
+		{"separate replicas", client + redis(1) + guards(3) + replica, "web1>main main3 guard3>main copy1>main"},
+		{"one sentinel", client + redis(3) + guards(1), "web1>guard>main main1 guard1>main ?"},
+		{"a client that bypasses them", web("main:6379") + redis(3) + guards(3), "web1>main main1 guard3>main"},
+		{"the only store", client + redis(1) + unnamed, "web1>main main1 guard3>main"},
+		{"one of two stores", client + redis(1) + unnamed + other, "web1>guard main1 guard3 other1 ?"},
+		{"sentinels with data", client + both + other, "web1>guard guard3 other1 ?"},
+		{"controllers", web("broker:9092") + kafka("broker") + kafka("controller"), "web1>broker broker3>controller controller3"},
+	} {
+		if got := sketch(t, topology.File{Data: []byte(c.manifests)}); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+// TestOmittedFiles checks that a file which its kustomization omits gets a question, and counts only if the user names it.
+func TestOmittedFiles(t *testing.T) {
+	for _, c := range []struct {
+		file    string
+		isNamed bool
+		want    string
+	}{
+		{file: "app/extra.yaml", want: "web1 ?"},
+		{file: "app/more/extra.yaml", want: "web1 ?"},
+		{file: "app/extra.yaml", isNamed: true, want: "web1 extra1 ?"},
+		{file: "application/extra.yaml", want: "web1 extra1"},
+	} {
+		got := sketch(t,
+			topology.File{Name: "app/kustomization.yaml", Data: []byte("resources: [./web.yaml]"), Implied: true},
+			topology.File{Name: "app/web.yaml", Data: []byte(servedPods("web", 1, "image: web")), Implied: true},
+			topology.File{Name: c.file, Data: []byte(servedPods("extra", 1, "image: extra")), Implied: !c.isNamed})
+		if got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
