@@ -29,7 +29,7 @@ var slowScripts = strings.Fields(`
 	health_check_depth import_evidence import_gate import_questions import_upgrade improve incidents limits mission one_screen
 	pictures_crowded pictures_lead plot plot_findings ranges recovery_time render replay report saved shard simulate
 	slo_windows summary sweep terraform time use workflows
-	gate_recovery lifetimes`)
+	action_names gate_recovery lifetimes`)
 
 // TestScripts runs the scripts in testdata/script. In a script, "exits N nines ..." expects the exit code N, and a line
 // that starts with "[long]" runs only with LONG=1. All JSON and JUnit output is validated against its schema.
