@@ -1,6 +1,7 @@
 package syntax
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -50,6 +51,20 @@ func TestCache(t *testing.T) {
 			}
 		}
 		checkCache(t, &c, string(text)) // The shifted copies must have left the cached trees unchanged.
+	}
+}
+
+// TestCacheSize checks that the cache keeps the edits of a small file, and only the first versions of a large one.
+func TestCacheSize(t *testing.T) {
+	const versions = 2 * maxCachedVersions
+	for padding, want := range map[int]int{10: versions, maxCachedBytes / maxCachedVersions: maxCachedVersions} {
+		var c StatementCache
+		for i := range versions {
+			checkCache(t, &c, fmt.Sprintf("param n = %d # %s", i, strings.Repeat("x", padding)))
+		}
+		if len(c.parsed) != want {
+			t.Errorf("%d bytes: the cache holds %d statements, want %d", padding, len(c.parsed), want)
+		}
 	}
 }
 
