@@ -129,12 +129,19 @@ func (line *progress) isOpen() bool {
 }
 
 // showStoppable is like show, and adds the early answer. It also adds how to stop the work if the terminal has room.
-func (line *progress) showStoppable(text string) {
+// If the line is too long, it shortens the activity and then the early answer, so that the state of the work stays whole.
+func (line *progress) showStoppable(activity, state string) {
+	text := activity
 	if line.early != nil {
 		if early := line.early.Load(); early != nil {
 			text = early.before(text)
 		}
 	}
+	ellipsis := "…"
+	if activity == "" {
+		ellipsis += " " // Only the state of an activity starts with a separator.
+	}
+	text = ansi.Truncate(text, max(0, line.columns-1-ansi.StringWidth(state)), ellipsis) + state
 	if withHint := text + " (Ctrl-C to stop)"; ansi.StringWidth(withHint) < line.columns {
 		text = withHint
 	}
@@ -182,7 +189,7 @@ func (line *progress) keepShowing() {
 		line.mutex.Unlock()
 		if !hasDetail {
 			elapsed := quantity.Duration(time.Since(line.start).Round(progressDelay).Seconds())
-			line.showStoppable(fmt.Sprintf("%s: %s%s elapsed", line.activity, count, elapsed))
+			line.showStoppable(line.activity, ": "+count+elapsed+" elapsed")
 		}
 	}
 }
@@ -194,7 +201,7 @@ func (line *progress) showDetail(text string) {
 		line.detailed = time.Now()
 	}
 	line.mutex.Unlock()
-	line.showStoppable(text)
+	line.showStoppable("", text)
 }
 
 // ShowCount sets the count, such as "3 of 8 done", that the progress line shows with the current activity. It replaces

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"nines/cmd/internal/analyze"
 	"nines/montecarlo"
 )
@@ -106,7 +108,7 @@ func TestStopHint(t *testing.T) {
 	for columns, want := range map[int]string{22: "work (Ctrl-C to stop)", 21: "work"} {
 		var out strings.Builder
 		line := &progress{w: &out, columns: columns}
-		line.showStoppable("work")
+		line.showStoppable("work", "")
 		if got := out.String(); got != toLineStart+want+eraseRestOfLine {
 			t.Errorf("%d columns: got %q, want %q", columns, got, want)
 		}
@@ -128,7 +130,7 @@ func TestHeadlineInProgress(t *testing.T) {
 	line := p.startProgressLine("working")
 	line.w = &out
 	line.start = time.Time{}
-	line.showStoppable("working")
+	line.showStoppable("working", "")
 	if want := "api 99.00 % · working"; !strings.Contains(out.String(), want) {
 		t.Errorf("got %q, want %q", out.String(), want)
 	}
@@ -145,7 +147,7 @@ type lineRecorder struct {
 func (r *lineRecorder) record() {
 	var out strings.Builder
 	line := &progress{w: &out, columns: 80, early: &r.p.early}
-	line.showStoppable("working")
+	line.showStoppable("working", "")
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	r.lines = append(r.lines, out.String())
@@ -196,6 +198,28 @@ require api.availability >= 99.9%`
 		want := []string{toLineStart + test.want + " (Ctrl-C to stop)" + eraseRestOfLine}
 		if got := slices.Compact(recorder.lines); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}
+
+// TestProgressKeepsState checks that a line that is too long keeps its start, and all that it says about the work left.
+func TestProgressKeepsState(t *testing.T) {
+	p := new(Program)
+	p.early.Store(new(earlyAnswer))
+	p.early.Load().headline.Store(new("checkout ≈ 99.90 %"))
+	p.early.Load().verdicts.Store(new("✗ 1 of 3 missed"))
+	for activity, state := range map[string]string{
+		"looking for a plan that meets all requirements": ": 108 tried, up to 45 % left, 12 s elapsed",
+		"": "1000 runs, 500 k events/s, precision ± 4.00 %, 20 s left",
+	} {
+		for columns := 70; columns <= 160; columns++ {
+			var out strings.Builder
+			line := &progress{w: &out, columns: columns, early: &p.early}
+			line.showStoppable(activity, state)
+			got := out.String()
+			if !strings.HasPrefix(got, toLineStart+"checkout") || !strings.Contains(got, state) || ansi.StringWidth(got) >= columns {
+				t.Errorf("%d columns: got %q", columns, got)
+			}
 		}
 	}
 }
