@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
@@ -34,7 +35,7 @@ type medianRun struct {
 }
 
 // TypicalRun simulates a service opts.Runs times, or as often as it can afford if that is 0. It returns the timeline of
-// the run with the median downtime.
+// the run with the median downtime. No further run begins after opts.Time.
 func (a *Analyzer) TypicalRun(ctx context.Context, service string, opts SimulateOptions) (*model.Story, error) {
 	median, err := a.medianRun(ctx, service, opts)
 	return median.Story, err
@@ -55,6 +56,7 @@ func (a *Analyzer) medianRun(ctx context.Context, service string, asked Simulate
 	}
 	var downtimes []float64
 	runs := asked.Runs
+	start := time.Now()
 	for run := 0; run < max(runs, 1); run++ {
 		story, err := montecarlo.Tell(ctx, a.System, optionsOf(run))
 		if err != nil {
@@ -64,6 +66,9 @@ func (a *Analyzer) medianRun(ctx context.Context, service string, asked Simulate
 		if runs == 0 {
 			affordable := typicalEvents / max(1, len(story.Happenings))
 			runs = min(max(affordable, minTypicalRuns), maxTypicalRuns) | 1 // an odd number has a middle
+		}
+		if asked.Time > 0 && time.Since(start) >= asked.Time {
+			runs = len(downtimes)
 		}
 	}
 	order := lists.Indexes(runs)
