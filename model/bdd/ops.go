@@ -107,6 +107,22 @@ func (m *Manager) bottomUp(fs []Ref) []Ref {
 	return sorted
 }
 
+// deepestFirst returns a copy of fs that is sorted by how deep the functions reach, along one path of each. That orders
+// functions with the same top variable, such as the servers of one rack.
+func (m *Manager) deepestFirst(fs []Ref) []Ref {
+	depth := make(map[Ref]int32, len(fs))
+	for _, f := range fs {
+		for g := f; !g.isConstant(); {
+			depth[f] = m.topLevel(g)
+			lo, hi := m.children(g)
+			if g = hi; g.isConstant() {
+				g = lo
+			}
+		}
+	}
+	return slices.SortedStableFunc(slices.Values(fs), func(a, b Ref) int { return cmp.Compare(depth[b], depth[a]) })
+}
+
 // apply returns "if f then g else h", or False if the manager fails. Unlike ite, it may collect garbage and reorder the
 // variables. It does so before the operation if there are many nodes. If the operation creates too many nodes, apply
 // interrupts it, collects garbage and starts it again.
@@ -287,7 +303,7 @@ func (m *Manager) AtLeast(k int, fs []Ref) Ref {
 	row := make([]Ref, k+1)
 	row[0] = True
 	m.intermediates = row // keeps the intermediate results from being collected
-	for i, f := range m.bottomUp(fs) {
+	for i, f := range m.bottomUp(m.deepestFirst(fs)) {
 		if m.err != nil {
 			break
 		}
