@@ -22,6 +22,9 @@ func (s *Sweep) Validate() error {
 	if s.Size() != len(s.Points) || len(s.Points) == 0 { // Size is the number of combinations
 		return errors.New("it does not have a point for every combination of values")
 	}
+	if len(s.Boundaries) > 0 && len(s.Varied) != 1 {
+		return errors.New("it has boundaries, but does not vary exactly one param")
+	}
 	if s.Columns != nil && len(s.Columns) == 0 {
 		return errors.New("it shows no measure")
 	}

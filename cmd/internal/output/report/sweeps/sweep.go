@@ -33,6 +33,8 @@ type Sweep struct {
 
 	Columns []column `json:"shown_measures,omitempty"` // the measures of the table, if the requirements or a mission have changed the default ones; the chart shows the first
 
+	Boundaries []Boundary `json:"boundaries,omitempty"` // where the verdict on a service flips between two points; absent if two params vary
+
 	Subjects summary.Subjects `json:"-"`
 	System   *model.System    `json:"-"` // as written; nil in a sweep that was read from JSON
 	Complete bool             `json:"-"` // --all or --system: the table and the chart keep every service
@@ -297,7 +299,7 @@ func (s *Sweep) Document(width int) *layout.Document {
 	// A missing value gets a note only if the user requested its measure.
 	isRequested := func(_ string, m model.Measure) bool { return s.Requests(m) }
 	notes := all.NotesAbout(shown, isRequested)
-	misses := layout.Paragraphs(lists.WithoutEmpty(s.misses())...)
+	misses := layout.Paragraphs(append(lists.WithoutEmpty(s.misses()), s.boundaryLines()...)...)
 	return &layout.Document{
 		Title:  s.Model,
 		File:   s.File,

@@ -1,0 +1,33 @@
+package analyze
+
+import (
+	"testing"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/input/compiled"
+	"nines/dsl"
+	"nines/model"
+)
+
+// TestProberRunsOut checks that a sweep of a simulated model gets further verdicts, but only as many as a second affords.
+func TestProberRunsOut(t *testing.T) {
+	sys, _ := dsl.Load("x.nines", []byte("service s { fails every 9d repair 1d }\nslo s 50%"), dsl.Options{})
+	ctx := answer.WithoutSolver(t.Context())
+	fresh := func() *Analyzer { return &Analyzer{Model: &compiled.Model{System: sys}} }
+	p := NewProber([]*Analyzer{fresh()})
+	a := fresh()
+	if status := p.Status(ctx, a, a.Requirements()); status != model.Pass || p.IsSpent() {
+		t.Fatalf("got %s, and %d steps are left", status, p.left)
+	}
+	simulated := answer.StepsPerEvent * a.memory.results[0].answer.Simulation.Events
+	if charged := leastProbeWork - p.left; simulated == 0 || charged < simulated {
+		t.Errorf("%d steps are charged for a simulation of %d", charged, simulated)
+	}
+
+	// A third point as slow as these would take half as long again.
+	slow := fresh()
+	slow.memory.quickEvents = 10_000_000
+	if !NewProber([]*Analyzer{slow, slow}).IsSpent() || NewProber([]*Analyzer{slow, slow, slow}).IsSpent() {
+		t.Error("want a further verdict after three slow points, and none after two")
+	}
+}
