@@ -115,10 +115,10 @@ func (q *query) full(s *State) bool {
 	return q.err == nil && full
 }
 
-// dataLost reports whether the target is a store that has lost its data in s.
+// dataLost reports whether a store of the target has lost its data in s.
 func (q *query) dataLost(s *State) bool {
-	store := q.sys.StoreOf(q.target)
-	return store != nil && q.Interpreter.dataLost(&s.state, store)
+	isLost := func(store *model.Store) bool { return q.Interpreter.dataLost(&s.state, store) }
+	return slices.ContainsFunc(q.sys.StoresOf(q.target), isLost)
 }
 
 // steadyMean returns the steady-state mean of a probability that depends on the state.
