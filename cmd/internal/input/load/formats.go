@@ -27,8 +27,8 @@ import (
 	"nines/model/encoding/traces"
 )
 
-// A Format is a file format that describes a system. To add one, write a package below model/encoding and add a row to
-// Foreign. Every command then reads such files, and import and export know the name.
+// A Format is a file format that describes a system. To add one, write a package below cmd/internal/input and add a row
+// to Foreign. Every command then reads such files, and import and export know the name.
 type Format struct {
 	Name      string // the argument of import and export
 	About     string // a description for the help text
