@@ -1,6 +1,8 @@
 package dsl
 
 import (
+	"slices"
+
 	"nines/dsl/internal/declare"
 	"nines/dsl/internal/eval"
 	"nines/dsl/internal/lint"
@@ -42,68 +44,20 @@ func newBuilder(src *Source, opts Options) *builder {
 	return b
 }
 
-// compile runs the passes that build b.Sys. It returns false if opts.Context is canceled.
+// A phase is a list of passes. Each pass depends on the results of the passes before it.
+type phase []func()
+
+// compile runs the phases that build b.Sys. It returns false if opts.Context is canceled.
 func (b *builder) compile(opts Options) bool {
-	// ifValid wraps a pass so that it is skipped once the model has an error.
-	ifValid := func(pass func()) func() {
-		return func() {
-			if !b.HasErrors() {
-				pass()
-			}
-		}
-	}
-	// Each pass depends on the results of the passes before it.
-	passes := []func(){
-		func() { b.declare.DeclareModel(opts.Scenario, opts.Set) },
-		b.declare.ClassifyComponents,
-		b.declare.SetParams,
-		b.parts.ReadNetworks,
-		b.parts.ReadDetectors,
-		b.declare.CheckSize,
-		b.parts.MakeParts,
-		b.parts.MakeReplicas,
-		b.parts.ReadTopology,
-		b.nodes.BuildNodes,
-		ifValid(b.lint.NoteErrorRules),
-		ifValid(b.nodes.Latency.Inherit),
-		ifValid(b.Graph.AttachHealth),
-		ifValid(func() { b.Graph.ComputeTimeouts(opts.Context) }),
-		ifValid(b.nodes.KeepWrittenNodes),
-		ifValid(func() { b.Graph.PropagateErrors(b.nodes.ServiceNodes()) }),
-		b.Graph.CheckCalls,
-		ifValid(b.Graph.MoveTolerancesIntoCalls),
-		ifValid(b.nodes.AddReducedService),
-		ifValid(b.propagateLoads),
-		b.readStatements,
-		ifValid(b.nodes.ReadProtections),
-		ifValid(b.Graph.CompleteOwnOutages),
-		ifValid(b.Graph.ApplyHealth),
-		ifValid(b.nodes.DropUselessRetries),
-		ifValid(b.Graph.LimitPools),
-		ifValid(b.Graph.AddPoolRetryLoads),
-		ifValid(b.lint.CheckFailedFailovers),
-		ifValid(b.lint.CheckCycles),
-		ifValid(b.lint.CheckTolerated),
-		ifValid(b.nodes.SettleStartups),
-		ifValid(b.lint.AddWarnings),
-		ifValid(b.lint.CheckEffects),
-		ifValid(b.nodes.AddRestores),
-		ifValid(b.Graph.CountMisroutedOnce),
-		ifValid(b.Graph.ShareSelections),
-		ifValid(b.nodes.RouteRequests),
-		ifValid(b.Graph.ResolveCalls),
-		ifValid(b.Graph.SeparateRetriedPools),
-		ifValid(b.nodes.ApplyInheritedTraffic),
-		ifValid(b.prioritize),
-		ifValid(b.Graph.SeparateMemberLoads),
-		ifValid(b.Graph.JoinDeploys),
-		ifValid(b.Graph.BoundMaintenanceDrops),
-		ifValid(b.Sys.DeploysToParts),
-		ifValid(b.Sys.AddToleranceTimers),
-		ifValid(b.nodes.AnchorStandbys),
-		ifValid(b.parts.NameLinksApart),
-		ifValid(b.Graph.MarkApproximatedTargets),
-	}
+	passes := slices.Concat(
+		b.declaration(opts),
+		b.construction(),
+		b.propagation(opts),
+		b.completion(),
+		b.checking(),
+		b.routing(),
+		b.finishing(),
+	)
 	for _, pass := range passes {
 		pass()
 		if opts.Context != nil && opts.Context.Err() != nil {
@@ -114,6 +68,113 @@ func (b *builder) compile(opts Options) bool {
 		}
 	}
 	return true
+}
+
+// declaration gives each name a symbol, and reads the params, networks and detectors. Afterward every name can be
+// looked up, and the size of the model has been checked. There are no parts or nodes yet.
+func (b *builder) declaration(opts Options) phase {
+	return phase{
+		func() { b.declare.DeclareModel(opts.Scenario, opts.Set) },
+		b.declare.ClassifyComponents,
+		b.declare.SetParams,
+		b.parts.ReadNetworks,
+		b.parts.ReadDetectors,
+		b.declare.CheckSize,
+	}
+}
+
+// construction builds the system as it was written. Afterward each component, replica and link is a part, and each
+// group, service and system has a node.
+func (b *builder) construction() phase {
+	return phase{
+		b.parts.MakeParts,
+		b.parts.MakeReplicas,
+		b.parts.ReadTopology,
+		b.nodes.BuildNodes,
+	}
+}
+
+// propagation follows the dependencies. Afterward each call has its timeout and the errors of its callee, and each
+// capacity has its declared load. The nodes as they were written are saved for the requirements on latency.
+func (b *builder) propagation(opts Options) phase {
+	return phase{
+		b.ifValid(b.lint.NoteErrorRules),
+		b.ifValid(b.nodes.Latency.Inherit),
+		b.ifValid(b.Graph.AttachHealth),
+		b.ifValid(func() { b.Graph.ComputeTimeouts(opts.Context) }),
+		b.ifValid(b.nodes.KeepWrittenNodes),
+		b.ifValid(func() { b.Graph.PropagateErrors(b.nodes.ServiceNodes()) }),
+		b.Graph.CheckCalls,
+		b.ifValid(b.Graph.MoveTolerancesIntoCalls),
+		b.ifValid(b.nodes.AddReducedService),
+		b.ifValid(b.propagateLoads),
+	}
+}
+
+// completion adds the statements that refer to parts and nodes, and applies health checks. Afterward the failure modes
+// are final, and the capacities and retry loads of pools are calculated from them.
+func (b *builder) completion() phase {
+	return phase{
+		b.readStatements,
+		b.ifValid(b.nodes.ReadProtections),
+		b.ifValid(b.Graph.CompleteOwnOutages),
+		b.ifValid(b.Graph.ApplyHealth),
+		b.ifValid(b.nodes.DropUselessRetries),
+		b.ifValid(b.Graph.LimitPools),
+		b.ifValid(b.Graph.AddPoolRetryLoads),
+	}
+}
+
+// checking reports the errors and warnings that only the whole system shows. Afterward a valid model has no cycle,
+// tolerance or start dependency that the engines cannot calculate.
+func (b *builder) checking() phase {
+	return phase{
+		b.ifValid(b.lint.CheckFailedFailovers),
+		b.ifValid(b.lint.CheckCycles),
+		b.ifValid(b.lint.CheckTolerated),
+		b.ifValid(b.nodes.SettleStartups),
+		b.ifValid(b.lint.AddWarnings),
+		b.ifValid(b.lint.CheckEffects),
+	}
+}
+
+// routing adds and copies nodes wherever a request's fate depends on a restore, or on its route, try or priority.
+// Afterward the nodes that decide whether a request succeeds are final.
+func (b *builder) routing() phase {
+	return phase{
+		b.ifValid(b.nodes.AddRestores),
+		b.ifValid(b.Graph.CountMisroutedOnce),
+		b.ifValid(b.Graph.ShareSelections),
+		b.ifValid(b.nodes.RouteRequests),
+		b.ifValid(b.Graph.ResolveCalls),
+		b.ifValid(b.Graph.SeparateRetriedPools),
+		b.ifValid(b.nodes.ApplyInheritedTraffic),
+		b.ifValid(b.prioritize),
+		b.ifValid(b.Graph.SeparateMemberLoads),
+	}
+}
+
+// finishing joins the stages of deploys, and adds the auxiliary parts that the engines need. Afterward the system is
+// ready for both engines, and each target records its approximations.
+func (b *builder) finishing() phase {
+	return phase{
+		b.ifValid(b.Graph.JoinDeploys),
+		b.ifValid(b.Graph.BoundMaintenanceDrops),
+		b.ifValid(b.Sys.DeploysToParts),
+		b.ifValid(b.Sys.AddToleranceTimers),
+		b.ifValid(b.nodes.AnchorStandbys),
+		b.ifValid(b.parts.NameLinksApart),
+		b.ifValid(b.Graph.MarkApproximatedTargets),
+	}
+}
+
+// ifValid wraps a pass so that it is skipped once the model has an error.
+func (b *builder) ifValid(pass func()) func() {
+	return func() {
+		if !b.HasErrors() {
+			pass()
+		}
+	}
 }
 
 // propagateLoads calculates the loads, and finds each `demand` and `capacity` that has no effect.
