@@ -2,9 +2,9 @@ package dsl
 
 import (
 	"slices"
-	"strings"
 
 	"nines/dsl/internal/symbols"
+	"nines/internal/markers"
 	"nines/model"
 )
 
@@ -14,9 +14,9 @@ import (
 //	# [public: shop, admin]         users can call these
 //	# [entry: shop]                 this gets the headline
 func markBackground(sys *model.System, src *symbols.SourceFile) {
-	background := markedNames(src, "background")
-	public := markedNames(src, "public")
-	entries := markedNames(src, "entry")
+	background := markedNames(src, markers.Background)
+	public := markedNames(src, markers.Public)
+	entries := markedNames(src, markers.Entry)
 	for i := range sys.Targets {
 		t := &sys.Targets[i]
 		t.Background = slices.Contains(background, t.Name)
@@ -28,9 +28,8 @@ func markBackground(sys *model.System, src *symbols.SourceFile) {
 // markedNames returns the names in the comments that begin with a marker such as `[tag: a, b]`.
 func markedNames(src *symbols.SourceFile, tag string) (names []string) {
 	for _, c := range src.File.Comments {
-		if rest, found := strings.CutPrefix(c.Text, "# ["+tag+":"); found {
-			list, _, _ := strings.Cut(rest, "]")
-			names = append(names, strings.Fields(strings.ReplaceAll(list, ",", " "))...)
+		if m := markers.Leading(c.Text); m.Tag == tag {
+			names = append(names, m.Names()...)
 		}
 	}
 	return names

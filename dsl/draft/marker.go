@@ -1,9 +1,9 @@
 package draft
 
 import (
-	"regexp"
 	"strings"
-	"sync"
+
+	"nines/internal/markers"
 )
 
 // A marker is the machine-readable part of a generated comment, written as [tag] or [tag: value]. The text around it is
@@ -17,24 +17,24 @@ type marker struct {
 
 // These tags begin a comment.
 const (
-	tagRecord       = "import-record"   // starts the list of what the last import found; the value is the kind of files
-	tagSettings     = "import-settings" // the value is a service and its settings at the last import; see settings.go
-	tagNotModeled   = "not-modeled"     // the value is a host that is called, but that the files do not define
-	tagUnknownCalls = "unknown-calls"   // the value lists the services whose calls the files do not show
-	tagEntry        = "entry"           // the service receives user traffic; or the value gets the headline
-	tagUnconfirmed  = "unconfirmed"     // the dependency may not be real
-	tagObserved     = "observed"        // call counts from traces
-	tagSLA          = "sla"             // the range of a param starts at an SLA; the value is its key in the catalog
-	tagProvider     = "provider"        // only the cloud provider can shorten the time in this param
-	tagAdvice       = "advice"          // a setting in the files, and its effect on the model; see package advice
+	tagRecord       = markers.Record      // starts the list of what the last import found; the value is the kind of files
+	tagSettings     = markers.Settings    // the value is a service and its settings at the last import; see settings.go
+	tagNotModeled   = "not-modeled"       // the value is a host that is called, but that the files do not define
+	tagUnknownCalls = "unknown-calls"     // the value lists the services whose calls the files do not show
+	tagEntry        = markers.Entry       // the service receives user traffic; or the value gets the headline
+	tagUnconfirmed  = markers.Unconfirmed // the dependency may not be real
+	tagObserved     = "observed"          // call counts from traces
+	tagSLA          = markers.SLA         // the range of a param starts at an SLA; the value is its key in the catalog
+	tagProvider     = markers.Provider    // only the cloud provider can shorten the time in this param
+	tagAdvice       = markers.Advice      // a setting in the files, and its effect on the model; see package advice
 )
 
 // These tags end a comment, and say where its line came from.
 const (
-	tagGuess    = "guess"    // a default without evidence
-	tagSource   = "source"   // a default; the value is its source
-	tagImported = "imported" // a clause that an update removes when the files no longer call for it
-	tagMeasured = "measured" // a value fitted to incidents
+	tagGuess    = markers.Guess    // a default without evidence
+	tagSource   = "source"         // a default; the value is its source
+	tagImported = "imported"       // a clause that an update removes when the files no longer call for it
+	tagMeasured = markers.Measured // a value fitted to incidents
 )
 
 // String returns m as it appears in a comment: "[tag: value]", or "[tag]" if it has no value. Square brackets in the
@@ -52,21 +52,11 @@ func (m marker) prefixComment(text string) string { return "# " + m.String() + "
 // suffixComment returns a comment that ends with m: "# text [tag]".
 func (m marker) suffixComment(text string) string { return "# " + text + " " + m.String() }
 
-// markerPattern matches "[tag]" or "[tag: value]". Its submatches are the tag and the value.
-const markerPattern = `\[([a-z-]+)(?:: ([^\[\]]+))?\]`
-
-var (
-	leadingPattern  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^# ` + markerPattern) })
-	trailingPattern = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^# (.*) ` + markerPattern + `$`)
-	})
-)
-
 // leadingMarker returns the marker at the start of a comment, or the zero marker if there is none. It also recognizes
 // generated comments from releases without markers, and returns the equivalent marker.
 func leadingMarker(comment string) marker {
-	if m := leadingPattern().FindStringSubmatch(comment); m != nil {
-		return marker{tag: m[1], value: m[2]}
+	if m := markers.Leading(comment); m.Tag != "" {
+		return marker{tag: m.Tag, value: m.Value}
 	}
 	return legacyLeadingMarker(comment)
 }
@@ -80,8 +70,12 @@ func textAfterMarker(comment string) string {
 // trailingMarker splits a comment into its text and the marker at its end. Both are zero if there is no marker. It also
 // recognizes generated comments from releases without markers, and returns the equivalent text and marker.
 func trailingMarker(comment string) (text string, _ marker) {
-	if m := trailingPattern().FindStringSubmatch(comment); m != nil {
-		return m[1], marker{tag: m[2], value: m[3]}
+	for _, m := range markers.All(comment) {
+		last := marker{tag: m.Tag, value: m.Value}
+		text = strings.TrimSuffix(strings.TrimPrefix(m.Before, "# "), " ")
+		if last.suffixComment(text) == comment {
+			return text, last
+		}
 	}
 	return legacyTrailingMarker(comment)
 }

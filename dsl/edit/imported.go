@@ -6,6 +6,7 @@ import (
 
 	"nines/dsl/internal/advice"
 	"nines/dsl/syntax"
+	"nines/internal/markers"
 	"nines/model"
 )
 
@@ -78,7 +79,7 @@ func (t *Text) importedFixes() []importedFix {
 func (t *Text) isProviderTime(places []model.Pos) bool {
 	for _, file := range t.trees {
 		for _, c := range file.Comments {
-			if !strings.HasPrefix(c.Text, "# [provider]") {
+			if !markers.Leading(c.Text).Is(markers.Provider) {
 				continue
 			}
 			for _, p := range syntax.OfType[*syntax.Param](file.Statements) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"nines/dsl/syntax"
+	"nines/internal/markers"
 	"nines/model"
 )
 
@@ -57,14 +58,10 @@ func (t *Text) serviceThatRuns(m *syntax.Members) (*syntax.Service, *syntax.Runs
 func (t *Text) keepsState(service *syntax.Service) bool {
 	for _, file := range t.trees {
 		for _, c := range file.Comments {
-			settings, found := strings.CutPrefix(c.Text, "# [import-settings: "+service.Name.Text+";")
-			if !found || c.Pos.Filename != service.Pos.Filename {
-				continue
-			}
-			for fact := range strings.SplitSeq(strings.TrimSuffix(settings, "]"), ";") {
-				if fact = strings.TrimSpace(fact); fact == "stateful" || fact == "no deploys" {
-					return true
-				}
+			name, facts := markers.SettingsIn(c.Text)
+			isStateful := slices.Contains(facts, "stateful") || slices.Contains(facts, "no deploys")
+			if isStateful && name == service.Name.Text && c.Pos.Filename == service.Pos.Filename {
+				return true
 			}
 		}
 	}

@@ -13,6 +13,7 @@ import (
 // mayImport lists, for each package, the packages of this module that it may import. A trailing /... means a package
 // and everything below it.
 var mayImport = map[string][]string{
+	"internal/markers":      {},
 	"dsl/internal/forms":    {},
 	"dsl/syntax":            {"dsl/internal/forms", "model", "model/dist"}, // the names of the laws, and which name was meant
 	"model/dist":            {},
@@ -312,6 +313,9 @@ func TestImports(t *testing.T) {
 			t.Errorf("%s: package %s is not in the import table", file, pkg)
 		}
 		allowed = slices.Concat(allowed, engineCallers[pkg], engineCallers[file])
+		if matches("dsl/...", pkg) || matches("cmd/internal/analyze/...", pkg) {
+			allowed = append(allowed, "internal/markers")
+		}
 		for _, spec := range parsed.Imports {
 			imported, ours := strings.CutPrefix(strings.Trim(spec.Path.Value, `"`), "nines/")
 			if ours && !slices.ContainsFunc(allowed, func(pattern string) bool { return matches(pattern, imported) }) {

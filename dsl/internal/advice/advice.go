@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"nines/dsl/syntax"
+	"nines/internal/markers"
 	"nines/model"
 )
 
@@ -54,15 +55,12 @@ func (p Patch) Comment() string {
 
 // Parse returns the patch in a comment, and reports whether there is one.
 func Parse(comment string) (p Patch, ok bool) {
-	rest, ok := strings.CutPrefix(comment, prefix)
-	if !ok {
+	m := markers.Leading(comment)
+	fields := strings.Split(strings.TrimPrefix(m.After, " "), separator)
+	if m.Tag != markers.Advice || len(fields) < 4 {
 		return Patch{}, false
 	}
-	p.For, rest, _ = strings.Cut(rest, "] ")
-	fields := strings.Split(rest, separator)
-	if len(fields) < 4 {
-		return Patch{}, false
-	}
+	p.For = m.Value
 	p.Text = fields[0]
 	p.File = fields[1]
 	p.Change = model.Change(fields[2])

@@ -8,6 +8,7 @@ import (
 	"nines/dsl/internal/symbols"
 	"nines/dsl/internal/units"
 	"nines/dsl/syntax"
+	"nines/internal/markers"
 	"nines/model"
 )
 
@@ -23,9 +24,9 @@ func (b *Builder) standInOf(availability syntax.Quantity) model.StandIn {
 		return model.StandIn{} // an override also removes the range
 	}
 	p := sym.Param
-	comment, _, _ := bytes.Cut(sym.Space.File().Source.Text[p.Bounds.EndPos.Offset:], []byte("\n"))
-	has := func(marker string) bool { return bytes.Contains(comment, []byte(marker)) }
-	if !has("# [sla]") && !has("# [sla: ") || has("[measured]") {
+	rest, _, _ := bytes.Cut(sym.Space.File().Source.Text[p.Bounds.EndPos.Offset:], []byte("\n"))
+	comment := string(rest[max(0, bytes.IndexByte(rest, '#')):])
+	if markers.Leading(comment).Tag != markers.SLA || markers.Has(comment, markers.Measured) {
 		return model.StandIn{}
 	}
 	down := func(up units.Quantity) float64 {
@@ -33,7 +34,7 @@ func (b *Builder) standInOf(availability syntax.Quantity) model.StandIn {
 		return share
 	}
 	mark := model.StandIn{Least: down(p.High) / down(p.Value), Most: down(p.Low) / down(p.Value)}
-	if !isImportedRange(mark, has("[guess]")) {
+	if !isImportedRange(mark, markers.Has(comment, markers.Guess)) {
 		return model.StandIn{}
 	}
 	return mark

@@ -11,6 +11,7 @@ import (
 	"nines/dsl/internal/symbols"
 	"nines/dsl/internal/units"
 	"nines/dsl/syntax"
+	"nines/internal/markers"
 	"nines/model"
 )
 
@@ -79,10 +80,9 @@ func reportImportedBackups(b *nodes.Builder, r *syntax.Require) bool {
 		return false
 	}
 	for _, c := range file.Tree.Comments {
-		rest, found := strings.CutPrefix(c.Text, "# [backup: ")
-		list, help, _ := strings.Cut(rest, "] ")
-		names := strings.Split(list, ", ")
-		if !found || !slices.Contains(names, name) {
+		m := markers.Leading(c.Text)
+		names := m.Names()
+		if m.Tag != markers.Backup || !slices.Contains(names, name) {
 			continue
 		}
 		if holder := names[len(names)-1]; holder != name {
@@ -93,7 +93,7 @@ func reportImportedBackups(b *nodes.Builder, r *syntax.Require) bool {
 		b.Report("E062", r.Measure.Name.Span,
 			"The `rpo` of `%s` is unknown: the imported files do not say how its data can be lost.", name).
 			Related(b.DeclaredAt(subject)).
-			Help("%s", strings.TrimSuffix(help, " [guess]"))
+			Help("%s", strings.TrimSuffix(strings.TrimSpace(m.After), " [guess]"))
 		return true
 	}
 	return false

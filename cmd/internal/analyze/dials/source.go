@@ -7,6 +7,7 @@ import (
 	"nines/dsl"
 	"nines/dsl/edit"
 	"nines/dsl/syntax"
+	"nines/internal/markers"
 	"nines/model"
 )
 
@@ -76,7 +77,7 @@ func (f *Finder) read(name string) *syntax.File {
 		switch n := n.(type) {
 		case *syntax.Param:
 			marksProvider := func(c *syntax.Comment) bool {
-				return c.Pos.Line == n.Pos.Line && strings.HasPrefix(c.Text, "# [provider]")
+				return c.Pos.Line == n.Pos.Line && markers.Leading(c.Text).Is(markers.Provider)
 			}
 			if declared := f.lookUp(n.Name.Span); declared != nil {
 				f.params[declared] = &param{Param: n, isProvider: slices.ContainsFunc(file.Comments, marksProvider)}

@@ -10,6 +10,7 @@ import (
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/written"
 	"nines/dsl/syntax"
+	"nines/internal/markers"
 	"nines/model"
 )
 
@@ -31,15 +32,14 @@ var basisNames = [...]string{guess: "guesses", sla: "SLAs", unconfirmed: "unconf
 
 // basisOf returns what the markers in a comment say about its line.
 func basisOf(comment string) basis {
-	has := func(marker string) bool { return strings.Contains(comment, marker) }
 	switch {
-	case has("[measured]"):
+	case markers.Has(comment, markers.Measured):
 		return checked
-	case has("[unconfirmed]"):
+	case markers.Has(comment, markers.Unconfirmed):
 		return unconfirmed
-	case has("[sla]"), has("[sla: "), has("its SLA [source: "), has("[source: a typical SLA"): // the last two are older
+	case slices.ContainsFunc(markers.All(comment), markers.Marker.CitesSLA):
 		return sla
-	case has("[guess]"):
+	case markers.Has(comment, markers.Guess):
 		return guess
 	}
 	return checked
@@ -67,7 +67,7 @@ type inputLine struct {
 
 // isMarked reports whether a text has the record of an import, or a guess. Only then do the markers of a file count.
 func isMarked(text string) bool {
-	return strings.Contains(text, "# [import-record") || strings.Contains(text, "[guess]")
+	return markers.MayHave(text, markers.Record) || markers.Has(text, markers.Guess)
 }
 
 // ReadEvidence returns the markers in the files of a model, or nil if there are none. The params in set have been given
