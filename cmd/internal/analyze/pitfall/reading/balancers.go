@@ -40,11 +40,6 @@ func (f *finder) balancers() (all []balancer) {
 			}
 		}
 	}
-	for _, pool := range syntax.OfType[*syntax.Pool](f.statements) {
-		if pool.Check != nil {
-			add(pool, pool.Members, pool.Check, pool.Retry != nil && pool.RetryOn == nil)
-		}
-	}
 	for _, standby := range syntax.OfType[*syntax.Standby](f.statements) {
 		if standby.Detect != nil || standby.Switch != nil || standby.Check != nil {
 			add(standby, standby.Members, standby.Check, false /* retries */)

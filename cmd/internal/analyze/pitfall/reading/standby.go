@@ -21,19 +21,12 @@ func (f *finder) standbys(yield func(*syntax.Standby, *model.Node) bool) {
 	}
 }
 
-// switchTime returns the mean time in seconds that a standby takes to switch.
-func switchTime(n *model.Node) float64 {
-	if n.Waiting.Switch == nil {
-		return 0
-	}
-	return n.Waiting.Switch.Mean()
-}
-
 // freeHandover finds a standby whose members get maintenance in turn. The switch before each turn causes no downtime.
 func (f *finder) freeHandover() {
 	for s, n := range f.standbys {
 		primary := &f.sys.Nodes[n.Children[0]]
-		if switchTime(n) == 0 || primary.Kind != model.Leaf {
+		switchTime := n.Waiting.Switch.Mean()
+		if switchTime == 0 || primary.Kind != model.Leaf {
 			continue
 		}
 		if slices.ContainsFunc(syntax.OfType[*syntax.Maintenance](clausesOf(s)), statesNoTurns) {
@@ -43,7 +36,7 @@ func (f *finder) freeHandover() {
 			if m.Inspects || m.Announced || m.Together > 1 || !slices.Contains(m.Takes, primary.Part) {
 				continue
 			}
-			pause := fmt.Sprintf("maintenance every %s for %s", period(m.Every), quantity.RoundedLiteral(switchTime(n), 3))
+			pause := fmt.Sprintf("maintenance every %s for %s", period(m.Every), quantity.RoundedLiteral(switchTime, 3))
 			f.add(s.Name, f.extend(s, pause)).
 				means("`%s` switches to a spare before maintenance, without any downtime.", s.Name.Text).
 				otherwise("If each round costs one `switch` time").

@@ -1,0 +1,158 @@
+package reading
+
+import (
+	"fmt"
+	"os"
+	"path"
+	"reflect"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/input/compiled"
+	"nines/dsl"
+	"nines/model"
+)
+
+// An example is a case of a file in testdata. Each file describes its format.
+type example struct {
+	name, want string
+	text       string
+	shared     string // the declarations at the top of the file
+}
+
+// choice matches the alternatives in an example.
+var choice = regexp.MustCompile(`«([^»]*)»`)
+
+func readExamples(t *testing.T, file string) (all []example) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sections := strings.Split(string(text), "\n== ")
+	for _, section := range sections[1:] {
+		head, body, _ := strings.Cut(section, "\n")
+		name, want, _ := strings.Cut(head, ": ")
+		all = append(all, example{name: name, want: want, text: body, shared: sections[0]})
+	}
+	return all
+}
+
+// version returns the text with alternative n of each choice.
+func version(text string, n int) string {
+	return choice.ReplaceAllStringFunc(text, func(c string) string { return strings.Split(strings.Trim(c, "«»"), "|")[n] })
+}
+
+// nearMisses returns each text that differs from version 0 in one choice.
+func nearMisses(text string) (all []string) {
+	for _, at := range choice.FindAllStringSubmatchIndex(text, -1) {
+		for _, other := range strings.Split(text[at[2]:at[3]], "|")[1:] {
+			all = append(all, version(text[:at[0]]+other+text[at[1]:], 0))
+		}
+	}
+	return all
+}
+
+// compile compiles a version of e, which must be valid.
+func (e example) compile(t *testing.T, text string) *compiled.Model {
+	t.Helper()
+	const file = "test.nines"
+	source := []byte(e.shared + text)
+	parsed := compiled.Model{Paths: []string{file}, Texts: map[string][]byte{file: source}, Source: dsl.Parse(file, source)}
+	m := parsed.Compile(t.Context(), compiled.Variant{})
+	for _, d := range m.Diagnostics {
+		if d.Severity == model.Error {
+			t.Fatalf("%s%v", text, d)
+		}
+	}
+	return m
+}
+
+func wordsOf(r *Reading) string { return fmt.Sprintf("%s %s. %s", r.Note.Summary, r.If, r.Note.Help) }
+
+// TestPatterns checks that each pattern has a model that gets its note, and a near miss that does not. The tests of
+// package pitfall check which of these notes matter enough to be shown.
+func TestPatterns(t *testing.T) {
+	examples := map[string][]example{}
+	for _, e := range readExamples(t, "testdata/patterns.txt") {
+		examples[e.name] = append(examples[e.name], e)
+	}
+	for _, row := range table {
+		name := path.Ext(runtime.FuncForPC(reflect.ValueOf(row.find).Pointer()).Name())[1:]
+		if !slices.ContainsFunc(examples[name], func(e example) bool { return nearMisses(e.text) != nil }) {
+			t.Errorf("testdata/patterns.txt needs a case for %s, with a near miss", name)
+		}
+		for _, e := range examples[name] {
+			t.Run(name, func(t *testing.T) { checkPattern(t, e, row.find) })
+		}
+		delete(examples, name)
+	}
+	for name := range examples {
+		t.Errorf("the table has no pattern %s", name)
+	}
+}
+
+func checkPattern(t *testing.T, e example, pattern func(*finder)) {
+	notes := func(m *compiled.Model) (all []string) {
+		f := newFinder(m)
+		pattern(f)
+		for _, r := range f.found {
+			all = append(all, wordsOf(r))
+		}
+		return all
+	}
+	for _, text := range nearMisses(e.text) {
+		t.Run("miss", func(t *testing.T) {
+			if got := notes(e.compile(t, text)); got != nil {
+				t.Errorf("%sgot %q, want no note", text, got)
+			}
+		})
+	}
+
+	m := e.compile(t, version(e.text, 0))
+	got := notes(m)
+	if got == nil || !strings.Contains(got[0], e.want) {
+		t.Fatalf("got %q, want %q", got, e.want)
+	}
+	readings := Find(t.Context(), m)
+	i := slices.IndexFunc(readings, func(r Reading) bool { return wordsOf(&r) == got[0] })
+	if i < 0 {
+		t.Fatalf("Find leaves out %q", got[0])
+	}
+	edited := readings[i].Model(t.Context(), m)
+	if readings[i].System() == nil {
+		t.Fatalf("the edit for %q gives %v", got[0], edited.Diagnostics)
+	}
+	if slices.Contains(notes(edited), got[0]) && !strings.Contains(e.text, "# the pattern stays") {
+		t.Errorf("the edited model still gets %q", got[0])
+	}
+}
+
+// TestLeastFavorable checks how a deleted setting is filled in, and that keeping or adding it gives no reading.
+func TestLeastFavorable(t *testing.T) {
+	left := []string{"zone", "east"}
+	words := func(m *compiled.Model) []string { return strings.Fields(string(m.Text())) }
+	for _, e := range readExamples(t, "testdata/deletions.txt") {
+		t.Run(e.name, func(t *testing.T) {
+			earlier := e.compile(t, version(e.text, 0))
+			later := e.compile(t, version(e.text, 1))
+			if LeastFavorable(earlier, earlier, left) != nil || LeastFavorable(later, earlier, left) != nil {
+				t.Error("got a reading although nothing was deleted")
+			}
+			readings := LeastFavorable(earlier, later, left)
+			var got []string
+			for _, r := range readings {
+				got = append(got, r.If)
+			}
+			if strings.Join(got, "; ") != e.want {
+				t.Fatalf("got %q, want %q", got, e.want)
+			}
+			filled := readings[0].Model(t.Context(), later)
+			if want := version(e.text, 2); !slices.Equal(words(filled), words(e.compile(t, want))) {
+				t.Errorf("got\n%swant\n%s", filled.Text()[len(e.shared):], want)
+			}
+		})
+	}
+}
