@@ -133,7 +133,7 @@ func TestRenewalsOfGammaLives(t *testing.T) {
 // TestUnrepairedGammaLives has components without repair, alone and with cold spares. Their total life has a gamma
 // distribution too.
 func TestUnrepairedGammaLives(t *testing.T) {
-	shapes := []float64{0.3, 0.15, 0.6, 2.5, 30.5}
+	shapes := []float64{0.3, 0.15, 0.6, 2.5, 30.5, 90.5}
 	for _, shape := range shapes[:modeltest.Cases(1, len(shapes))] {
 		for members := 1; members <= modeltest.Sample(modeltest.Cases(1, 2), 3); members++ {
 			for _, lives := range []float64{0.01, 1, 5} {

@@ -115,12 +115,8 @@ func (s *Schedule) refinements(functions [][]model.Prob) []float64 {
 
 			// The coefficients of a smooth function decay geometrically. Up to the last one, they have shrunk by the
 			// factor last/peak. The quadrature is exact up to about twice that degree, where they have shrunk by the
-			// same factor again. So its error is about last²/peak, and the panel is too coarse if
-			//
-			//	last²/peak * (to-from)/end > meanTolerance * mean
-			//
-			// The test is multiplied out, because peak may be 0.
-			if last*last*(to-from) > meanTolerance*peak*means[k]*end {
+			// same factor again. So its error is about last²/peak. Squaring first would underflow.
+			if peak > 0 && last/peak*last*(to-from)/end > meanTolerance*means[k] {
 				tooCoarse = true
 			}
 		}
