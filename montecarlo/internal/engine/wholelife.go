@@ -22,14 +22,20 @@ func (p *Program) FinalOutage() float64 {
 	return 20*longest + 4*model.Week + p.Sys.Targets[0].Over/p.Sys.Targets[0].Hours.Share()
 }
 
+// A life that has lasted for both LongLife and longLifeEvents is cut short. No system stays in service for that long.
+const (
+	LongLife       = 100 * model.Year
+	longLifeEvents = 1 << 20
+)
+
 // RunWholeLife does a plain run of a new system until its target has not worked for finalOutage seconds, and reports
-// whether that happened within maxEvents. The SimulatedTime in x.Sums ends when the target last worked. It works while
-// it is up or, with anyRequest, while any request succeeds.
-func (x *Process) RunWholeLife(anyRequest bool, finalOutage float64, maxEvents int64) (hasEnded bool) {
+// whether that happened within maxEvents, or else whether the life was cut short. The SimulatedTime in x.Sums ends when
+// the target last worked. It works while it is up or, with anyRequest, while any request succeeds.
+func (x *Process) RunWholeLife(anyRequest bool, finalOutage float64, maxEvents int64) (hasEnded, isCut bool) {
 	clear(x.Sums)
 	x.BeginRun(FromNewSystem)
 	life := 0.0
-	for last := x.Events + maxEvents; !hasEnded && x.Events < last; {
+	for first := x.Events; !hasEnded && !isCut && x.Events-first < maxEvents; {
 		works := x.works(anyRequest)
 		wait := math.Inf(1)
 		if !works {
@@ -40,10 +46,11 @@ func (x *Process) RunWholeLife(anyRequest bool, finalOutage float64, maxEvents i
 		if works && inServiceHours {
 			life = x.Elapsed
 		}
+		isCut = life > LongLife && x.Events-first > longLifeEvents
 	}
 	x.FinishRun()
 	x.Sums[0][stats.SimulatedTime] = life * x.P.Sys.Targets[0].Hours.Share()
-	return hasEnded
+	return hasEnded, isCut
 }
 
 func (x *Process) works(anyRequest bool) bool {

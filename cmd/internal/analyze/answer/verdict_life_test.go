@@ -138,13 +138,37 @@ func TestOtherAveragesInLife(t *testing.T) {
 		mortal + "standby s { a, b switch 1m }\nrequire s.takeovers <= %f/y": 0.5 / 3,
 
 		// A life with too many events is cut short.
-		parts + "component rock { fails every 100000y no repair }\nsystem s = series(pump, rock)\nrequire s.outages <= %f/y": 9.95,
+		parts + "component rock { fails every 10000000y no repair }\nsystem s = series(pump, rock)\nrequire s.outages <= %f/y": 9.95,
 
 		// A long repair is not the end.
 		mortal + "component c { fails every 1y repair 1y }\ncomponent d { fails every 200y no repair }\n" +
 			"system s = series(c, d)\nrequire s.outages <= %f/y": 0.505,
 	} {
 		checkLimits(t, format, want)
+	}
+}
+
+// TestBusyLivesAreDecided has harmless failures, of which a life has millions.
+func TestBusyLivesAreDecided(t *testing.T) {
+	const busy = "component pod { fails every 1d repair 1m }\nservice w { runs pod x 20 }\ncomponent p { fails every 0.1y repair 1m }\n"
+	cases := []struct {
+		life, system string
+		want         float64
+	}{
+		{"100000y", "h and w and p", 10},
+		{"weibull(shape 0.5, scale 5y)", "h and w", 0.1},
+		{"weibull(shape 3, scale 500y)", "h and w", 1 / (500 * math.Gamma(4.0/3))},
+		{"1000y", "(h or g) and w and p", 10 + 1.0/1500},
+		{"1000y", "h and w and (g or p)", 5.001}, // g has failed for half of the life.
+	}
+	for _, c := range cases[:modeltest.Cases(1, len(cases))] {
+		for factor, status := range map[float64]model.Status{0.999: model.Fail, 1.001: model.Pass} {
+			text := busy + fmt.Sprintf("component g, h { fails every %s no repair }\nsystem s = %s\nrequire s.outages <= %.9f/y",
+				c.life, c.system, factor*c.want)
+			if v := decideOne(t, load(t, text), DecideOptions{Effort: SolverOnly}); v.Status != status {
+				t.Errorf("%s\ngot %s (%s) with %+v, want %s", text, v.Status, v.Reason, v.Value, status)
+			}
+		}
 	}
 }
 

@@ -342,6 +342,9 @@ func (d *Diff) noChangeText() string {
 		if c.isRedefined(m) && !isView {
 			return fmt.Sprintf("%s: the effect on %s is unknown", d.serviceLabel(c.Name), m)
 		}
+		if m == model.Reliability && c.losesRepair() {
+			return d.serviceLabel(c.Name) + ": now ends up down for good"
+		}
 		moved := hasMoved(c.Before, c.After, m)
 		if c.Downtime != nil {
 			hasSlightChange = hasSlightChange || moved || m == model.Availability && c.clearChange() != 0
@@ -378,6 +381,13 @@ func (d *Diff) noChangeText() string {
 		return "No change was found, but some results are too imprecise to rule one out"
 	}
 	return "No results change"
+}
+
+// losesRepair reports whether the service was available in the long run, and no longer is.
+func (c *resultChange) losesRepair() bool {
+	was, _ := c.Before.Find(model.Availability)
+	is, known := c.After.Find(model.Availability)
+	return known && is.Value == 0 && was.Bounds().Low > 0
 }
 
 // leadsUnmeasured reports whether the headline should name c instead of other, if neither has a measurable change. It
