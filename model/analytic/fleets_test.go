@@ -3,7 +3,9 @@ package analytic_test
 import (
 	"fmt"
 	"math"
+	"math/bits"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"gonum.org/v1/gonum/stat/distuv"
@@ -75,6 +77,37 @@ func TestServersInRacks(t *testing.T) {
 				t.Errorf("got %+v, want it down with exactly %g", got, want)
 			}
 		})
+	}
+}
+
+// TestShardsAcrossRacks has pairs of services in different racks that share a database. A diagram that takes the services
+// rack by rack would have to remember which databases are down.
+func TestShardsAcrossRacks(t *testing.T) {
+	const shards, racks = 30, 5
+	text := "domain rack[5] { fails every 9h repair 1h }\ncomponent n { never fails }\n"
+	var services []string
+	for i := range shards {
+		text += fmt.Sprintf("component db%d { fails every 1h repair 9h }\n", i)
+		for side := range 2 {
+			name := fmt.Sprint("w", 2*i+side)
+			text += fmt.Sprintf("service %s { runs n x 1 in rack[%d] needs db%d }\n", name, 1+(i+2*side)%racks, i)
+			services = append(services, name)
+		}
+	}
+	want := 0.0
+	for up := range uint(1 << racks) {
+		p := math.Pow(9, float64(bits.OnesCount(up))) / math.Pow(10, racks)
+		for i := range shards {
+			if up&(1<<(i%racks)|1<<((i+2)%racks)) != 0 {
+				p *= 0.9
+			}
+		}
+		want += p
+	}
+	text += "system s = parallel(" + strings.Join(services, ", ") + ")"
+	got := valueWithin(t, text, model.Unavailability, analytic.Options{LongRun: true, MaxNodes: 100_000})
+	if got.Method != model.Exact || !near(got.Value, want, 1e-9) {
+		t.Errorf("got %+v, want exactly %g", got, want)
 	}
 }
 
