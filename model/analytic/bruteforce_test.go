@@ -208,3 +208,41 @@ func TestLargeChainsByBruteForce(t *testing.T) {
 		checkByBruteForce(t, text, most)
 	})
 }
+
+// TestRegionsByJointChain solves a standby of two random services with so few states that each service is solved
+// separately. The reference has no such standbys, so the solver's joint chain gives the true value. An estimated error
+// gets the margin that verdicts allow for it.
+func TestRegionsByJointChain(t *testing.T) {
+	separate := 0
+	n := eachSeed(t, modeltest.Cases(3, 30), 300, func(t *testing.T, seed uint64) {
+		m := newMixedModel(seed)
+		for _, region := range []string{"east", "west"} {
+			for i := range 2 {
+				m.line("component %s%d { fails every %s repair %s }", region, i, m.duration(10*day, 20*year), m.duration(1, day))
+			}
+			m.line("service %[1]s { needs %[1]s0 %[2]s %[1]s1 }", region, oneOf(m.Rand, "and", "and", "or"))
+		}
+		m.line("standby s { (east, west) detect exponential(mean %s) switch exponential(mean %s) }",
+			m.duration(1, hour), m.duration(1, hour))
+		sys := parse(t, m.text.String())
+		opts := analytic.Options{Targets: []string{"s"}, LongRun: true}
+		joint := evaluate(t, sys, opts)["s"]
+		opts.MaxStates = 30
+		divided := evaluate(t, sys, opts)["s"]
+		for _, measure := range []model.Measure{model.Unavailability, model.Outages} {
+			want, _ := joint.Find(measure)
+			got, known := divided.Find(measure)
+			if want.Method != model.Exact || !known {
+				t.Fatalf("%s: got %+v, and from the joint chain %+v", measure, got, want)
+			}
+			if got.Estimated {
+				got.Low, got.High = 3*got.Low-2*got.Value, 3*got.High-2*got.Value
+				separate++
+			}
+			checkValue(t, "s", got, model.Prob{P: want.Value}, exactness)
+		}
+	})
+	if separate < n {
+		t.Errorf("only %d values of %d models are estimates", separate, n)
+	}
+}

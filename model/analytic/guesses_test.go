@@ -258,3 +258,16 @@ func TestFleetOverWeek(t *testing.T) {
 		}
 	}
 }
+
+// TestOverlappingBadDeploys aims at the truncation of the number of live bad deploys, which is Poisson. Those that hit a
+// request are Poisson too.
+func TestOverlappingBadDeploys(t *testing.T) {
+	for _, live := range []float64{1e-6, 0.01, 1, 20} {
+		for _, hits := range []float64{0.0001, 0.1, 0.9, 1} {
+			text := fmt.Sprintf("service s { deploys %f/h bad 50%% detect 1h rollback 1h hits %g%% }", live, 100*hits)
+			checkFormulas(t, text, exactness, map[model.Measure]model.Prob{
+				model.Availability: {P: math.Exp(-live * hits), Q: -math.Expm1(-live * hits)},
+			}, model.Availability)
+		}
+	}
+}
