@@ -124,6 +124,7 @@ func diff(p *cli.Program, files []string, f *diffFlags) error {
 	// A simulated value depends on what is simulated with it, and the exit code must not depend on the format.
 	f.version.Brief = !f.all && !hasJSON && len(f.failIf) == 0
 	f.version.OnlySinglePoints = f.version.Brief
+	f.version.WatchesPeriod = slices.ContainsFunc(f.failIf, func(c gate.Condition) bool { return c.Measure.TakesTime() })
 	c, err := compareVersions(p, old, changed, f, opts)
 	if err != nil {
 		return err
