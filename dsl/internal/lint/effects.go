@@ -48,9 +48,14 @@ func relevantParts(sys *model.System) map[int]bool {
 }
 
 // checkUnneededFailures examines the components and domains that the model mentions, but that no result depends on. An
-// unused declaration is the likely cause of that, so a model that has one is not examined.
+// unused declaration is the likely cause of that, so a model that has one is not examined. A param is no such cause.
 func (ck *Checker) checkUnneededFailures() {
-	if len(ck.Sys.Targets) == 0 || slices.ContainsFunc(ck.Diagnostics(), (*diag.Diagnostic).ReportsUnusedDeclaration) {
+	isParam := map[model.Pos]bool{}
+	for sym := range symbols.DeclaredAs[*syntax.Param](ck.Scope) {
+		isParam[ck.Pos(sym.Name.Span)] = true
+	}
+	mayBeCause := func(d *diag.Diagnostic) bool { return d.ReportsUnusedDeclaration() && !isParam[d.Pos] }
+	if len(ck.Sys.Targets) == 0 || slices.ContainsFunc(ck.Diagnostics(), mayBeCause) {
 		return
 	}
 	relevant := relevantParts(ck.Sys)
