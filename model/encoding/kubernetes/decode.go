@@ -193,8 +193,6 @@ func (d *decoder) reportNoServices(files []topology.File) {
 	help := "Import files with Deployments, StatefulSets or Pods, such as the output of `kubectl get all -o yaml`."
 	message := "The manifests contain no workload that serves requests"
 	switch {
-	case d.aboutFiles != nil:
-		help = "Add the files with the workloads to the `resources` of the kustomization, or import them by name."
 	case d.sawComposeFile:
 		help = "If this is a Compose file, use `nines import compose`."
 	case kinds == nil:

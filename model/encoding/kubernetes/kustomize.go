@@ -19,16 +19,19 @@ func isKustomization(n *yaml.Node) bool {
 		version == nil && n.Get("kind").Text() == "Kustomization"
 }
 
-// withoutOmitted asks about each file of objects that the outermost kustomization above it does not list. It drops the
-// documents of that file, unless the user has named it or another kustomization lists it.
+// withoutOmitted asks about each file of objects that the outermost kustomization above it does not list. Such a file may
+// be deployed in another way, so it counts. It is dropped only if it just scales or redefines the listed objects, and
+// neither the user nor another kustomization names it.
 func (d *decoder) withoutOmitted(documents []*yaml.Node, files []topology.File) []*yaml.Node {
-	listedIn := map[string][]string{} // by file: the folders of the kustomizations
-	hasList := map[string]bool{}      // by folder
-	hasObjects := map[string]bool{}   // by file
+	listedIn := map[string][]string{}    // by file: the folders of the kustomizations
+	hasList := map[string]bool{}         // by folder
+	objects := map[string][]*yaml.Node{} // by file
 	for _, n := range documents {
-		file := n.Pos().File
+		file := filepath.Clean(n.Pos().File)
 		if !isKustomization(n) {
-			hasObjects[file] = hasObjects[file] || tryGet(n, "kind").IsText()
+			if tryGet(n, "kind").IsText() {
+				objects[file] = append(objects[file], n)
+			}
 			continue
 		}
 		for _, item := range n.Get("resources").Items() {
@@ -38,6 +41,13 @@ func (d *decoder) withoutOmitted(documents []*yaml.Node, files []topology.File) 
 			hasList[folder] = true
 		}
 	}
+	isListed := map[[3]string]bool{}
+	for file := range listedIn {
+		for _, n := range objects[file] {
+			isListed[identityOf(n)] = tryGet(n, "items") == nil
+		}
+	}
+	isAddition := func(n *yaml.Node) bool { return !isListed[identityOf(n)] && minimumFields[n.Get("kind").Text()] == "" }
 	isDropped := map[string]bool{}
 	for _, f := range files {
 		path := filepath.Clean(f.Name)
@@ -47,7 +57,7 @@ func (d *decoder) withoutOmitted(documents []*yaml.Node, files []topology.File) 
 				root = filepath.Dir(below)
 			}
 		}
-		if root == "" || !hasObjects[f.Name] || slices.Contains(listedIn[path], root) {
+		if root == "" || objects[path] == nil || slices.Contains(listedIn[path], root) {
 			continue
 		}
 		name, _ := filepath.Rel(root, path)
@@ -55,7 +65,7 @@ func (d *decoder) withoutOmitted(documents []*yaml.Node, files []topology.File) 
 		q := topology.Assume("", name+" is deployed, although the kustomization omits it",
 			"import the output of `kustomize build` with --update.")
 		q.CanWait = true
-		if f.Implied && listedIn[path] == nil {
+		if f.Implied && listedIn[path] == nil && !slices.ContainsFunc(objects[path], isAddition) {
 			isDropped[f.Name] = true
 			q = topology.Assume("", name+" is not deployed, because the kustomization omits it",
 				"name that file after its folder, and import again with --update.")
@@ -63,6 +73,10 @@ func (d *decoder) withoutOmitted(documents []*yaml.Node, files []topology.File) 
 		d.aboutFiles = append(d.aboutFiles, q)
 	}
 	return slices.DeleteFunc(documents, func(n *yaml.Node) bool { return isDropped[n.Pos().File] && !isKustomization(n) })
+}
+
+func identityOf(n *yaml.Node) [3]string {
+	return [3]string{n.Get("kind").Text(), tryGet(n, "metadata", "namespace").Text(), tryGet(n, "metadata", "name").Text()}
 }
 
 // rejectKustomization reports the error that the kustomization n must be built before it is imported.

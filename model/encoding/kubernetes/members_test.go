@@ -62,8 +62,11 @@ func TestMembersWithoutData(t *testing.T) {
 		{"a failover", client + redis(3) + guards(3), "web1>main main3 guard3>main"},
 		{"separate replicas", client + redis(1) + guards(3) + replica, "web1>main main3 guard3>main copy1>main"},
 		{"one sentinel", client + redis(3) + guards(1), "web1>guard>main main1 guard1>main ?"},
-		{"a client that bypasses them", web("main:6379") + redis(3) + guards(3), "web1>main main1 guard3>main"},
-		{"the only store", client + redis(1) + unnamed, "web1>main main1 guard3>main"},
+		{"a client that bypasses them", web("main:6379") + redis(3) + guards(3), "web1>main main1 guard3>main ?"},
+		{"no client", redis(3) + guards(3), "main1 guard3>main ?"},
+		{"no named store", client + redis(3) + unnamed, "web1>guard main1 guard3 ?"},
+		{"one Service", web("main:6379") + redis(3) + strings.Replace(unnamed, "labels: {app: guard", "labels: {app: main", 1),
+			"web1>main main1"},
 		{"one of two stores", client + redis(1) + unnamed + other, "web1>guard main1 guard3 other1 ?"},
 		{"sentinels with data", client + both + other, "web1>guard guard3 other1 ?"},
 		{"controllers", web("broker:9092") + kafka("broker") + kafka("controller"), "web1>broker broker3>controller controller3"},
@@ -74,22 +77,27 @@ func TestMembersWithoutData(t *testing.T) {
 	}
 }
 
-// TestOmittedFiles checks that a file which its kustomization omits gets a question, and counts only if the user names it.
+// TestOmittedFiles checks that a file which its kustomization omits gets a question. Its workloads count, but it changes
+// a listed one only if the user names it.
 func TestOmittedFiles(t *testing.T) {
+	extra := servedPods("extra", 1, "image: extra")
+	const scaler = `{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web},
+  spec: {minReplicas: 3, scaleTargetRef: {kind: StatefulSet, name: web}}}`
 	for _, c := range []struct {
-		file    string
-		isNamed bool
-		want    string
+		file, text string
+		isNamed    bool
+		want       string
 	}{
-		{file: "app/extra.yaml", want: "web1 ?"},
-		{file: "app/more/extra.yaml", want: "web1 ?"},
-		{file: "app/extra.yaml", isNamed: true, want: "web1 extra1 ?"},
-		{file: "application/extra.yaml", want: "web1 extra1"},
+		{file: "app/extra.yaml", text: extra, want: "extra1 web1 ?"},
+		{file: "app/extra.yaml", text: servedPods("web", 3, "image: web"), want: "web1 ?"},
+		{file: "app/more/extra.yaml", text: scaler, want: "web1 ?"},
+		{file: "app/extra.yaml", text: scaler, isNamed: true, want: "web3 ?"},
+		{file: "application/extra.yaml", text: scaler, want: "web3"},
 	} {
 		got := sketch(t,
 			topology.File{Name: "app/kustomization.yaml", Data: []byte("resources: [./web.yaml]"), Implied: true},
-			topology.File{Name: "app/web.yaml", Data: []byte(servedPods("web", 1, "image: web")), Implied: true},
-			topology.File{Name: c.file, Data: []byte(servedPods("extra", 1, "image: extra")), Implied: !c.isNamed})
+			topology.File{Name: c.file, Data: []byte(c.text), Implied: !c.isNamed},
+			topology.File{Name: "app/web.yaml", Data: []byte(servedPods("web", 1, "image: web")), Implied: true})
 		if got != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}

@@ -47,14 +47,17 @@ func (d *decoder) readReplication(p *pool) {
 }
 
 // byRole orders the workloads of a pool, whose first one decides its software and replication. Known software comes
-// first, and read replicas last.
+// first, and read replicas and sentinels last.
 func byRole(a, b *workload) int {
-	serving := func(w *workload) int { // Without a failover, only read replicas keep their second instance.
-		pair := topology.Service{Instances: 2}
+	rank := func(w *workload) int {
+		if w.runsSentinel() {
+			return 3
+		}
+		pair := topology.Service{Instances: 2} // Without a failover, only read replicas keep their second instance.
 		pair.Replicate(w.name, topology.Primary, false)
 		return pair.Instances
 	}
-	return cmp.Or(cmp.Compare(b.software.Title, a.software.Title), serving(a)-serving(b), cmp.Compare(a.name, b.name))
+	return cmp.Or(cmp.Compare(b.software.Title, a.software.Title), rank(a)-rank(b), cmp.Compare(a.name, b.name))
 }
 
 // readSentinels applies the settings of the sentinels that run in the pods of p. For others, see connectSentinels.

@@ -1,7 +1,6 @@
 package kubernetes
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -35,6 +34,7 @@ func (w *workload) runsSentinel() bool {
 }
 
 // connectSentinels turns the calls to sentinels into calls to their stores, and gives those stores their failover.
+// The files must show both the store and a client, because a guessed failover could hide a miss.
 func (d *decoder) connectSentinels() {
 	var sentinels, stores []*pool
 	for _, p := range d.pools {
@@ -49,34 +49,32 @@ func (d *decoder) connectSentinels() {
 	if sentinels == nil || !d.chargeWork(sentinels[0].Pos, len(sentinels)*len(d.pools)) {
 		return
 	}
-	replicas := map[*pool][]*pool{}   // by their primary
-	primaries := map[string][]*pool{} // by namespace
+	replicas := map[*pool][]*pool{} // by their primary
 	for _, p := range stores {
 		if followed := d.primariesOf(p, stores); len(followed) == 1 {
 			replicas[followed[0]] = append(replicas[followed[0]], p)
-		} else if p.workloads != nil {
-			primaries[p.namespace] = append(primaries[p.namespace], p)
 		}
 	}
 	watchers := map[*pool][]*pool{} // by store
 	for _, p := range sentinels {
-		call := topology.Call{Source: sentinelTool, Pos: p.Pos}
-		p.watched = d.primariesOf(p, stores)
-		if p.watched == nil && len(primaries[p.namespace]) == 1 {
-			p.watched = primaries[p.namespace]
-			call.Doubt = "no other store in its namespace fits " + p.Name
-		}
-		for _, store := range p.watched {
+		for _, store := range d.primariesOf(p, stores) {
 			watchers[store] = append(watchers[store], p)
-			p.HasService = false
-			p.removeCall(store)
-			d.addCall(p, store.Name, call)
 		}
 	}
 	for _, store := range stores {
-		if watchers[store] != nil {
-			d.failOver(append([]*pool{store}, replicas[store]...), watchers[store])
+		isClient := func(p *pool) bool {
+			return !p.IsStore() && !slices.Contains(sentinels, p) && slices.ContainsFunc(watchers[store], p.calls)
 		}
+		if !slices.ContainsFunc(d.pools, isClient) {
+			continue
+		}
+		for _, p := range watchers[store] {
+			p.watched = append(p.watched, store)
+			p.HasService = false
+			p.removeCall(store)
+			d.addCall(p, store.Name, topology.Call{Source: sentinelTool, Pos: p.Pos})
+		}
+		d.failOver(append([]*pool{store}, replicas[store]...), watchers[store])
 	}
 	for _, p := range d.pools {
 		d.callWatchedStores(p, sentinels)
@@ -140,14 +138,12 @@ func (d *decoder) failOver(members, sentinels []*pool) {
 func (d *decoder) callWatchedStores(p *pool, sentinels []*pool) {
 	called := slices.DeleteFunc(slices.Clone(sentinels), func(s *pool) bool { return s.watched == nil || !p.calls(s) })
 	for _, s := range called {
-		original := p.Calls[p.callIndex[s.Name]]
+		call := p.Calls[p.callIndex[s.Name]]
+		call.Group = ""
 		if podsIn(called) > 1 || p.IsStore() {
 			p.removeCall(s)
 		}
 		for _, store := range s.watched {
-			call := original
-			call.Group = ""
-			call.Doubt = cmp.Or(call.Doubt, s.Calls[s.callIndex[store.Name]].Doubt)
 			if store != p {
 				d.addCall(p, store.Name, call)
 			}

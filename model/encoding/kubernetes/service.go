@@ -159,7 +159,7 @@ func coveringServices(services []*service, groupOf map[*workload]int, members ma
 //   - All have a narrower Service, and the wide one is headless or selects different images. A release and its canary
 //     run the same image.
 //
-// Sentinels and dedicated controllers never share a pool with the members that hold data.
+// The dedicated controllers of Kafka never share a pool with its brokers.
 func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 	slices.SortStableFunc(services, func(a, b *service) int { return cmp.Compare(len(a.workloads), len(b.workloads)) })
 	narrowest := map[*workload]int{}              // for each workload: the fewest workloads that one of its Services selects
@@ -188,7 +188,7 @@ func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 		}
 		firsts := map[bool]*workload{}
 		for _, w := range s.workloads {
-			holdsNoData := size > 1 && (w.runsSentinel() || d.kafkaRole(w).IsDedicated())
+			holdsNoData := size > 1 && d.kafkaRole(w).IsDedicated()
 			firsts[holdsNoData] = cmp.Or(firsts[holdsNoData], w)
 			sets.Join(w.index, firsts[holdsNoData].index)
 		}
@@ -268,6 +268,9 @@ func (d *decoder) addPool(workloads []*workload, services []string) {
 	}
 	for _, w := range workloads {
 		w.pool = p
+		if w != first && w.runsSentinel() && !first.runsSentinel() { // it holds no data
+			continue
+		}
 		p.leftOut = p.leftOut && w.software.LeftOut != "" // left out only if no request needs any workload
 		p.Instances += w.podCount()
 		if w.isDaemonSet() {
