@@ -1,10 +1,11 @@
 package draft
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
-	"nines/dsl/syntax"
 	"nines/model/encoding/topology"
 )
 
@@ -23,50 +24,87 @@ func (u *update) keepBrokers(t *topology.Topology, s *topology.Service, name str
 	}
 }
 
-// dedicatedControllers maps the brokers of each Kafka cluster to its dedicated controllers, by their names in the files.
-func dedicatedControllers(t *topology.Topology) map[string]string {
-	controllers := map[string]string{}
-	for _, s := range t.Services {
-		if s.Partition == nil {
+// controllersOf returns the dedicated controllers that the brokers s need, or nil.
+func controllersOf(t *topology.Topology, s *topology.Service) *topology.Service {
+	if s.Partition == nil {
+		return nil
+	}
+	for _, c := range s.Calls {
+		if to := t.Find(c.To); to != nil && to.Title == topology.Kafka && to.Partition == nil && !to.External {
+			return to
+		}
+	}
+	return nil
+}
+
+// withWholeClusters returns t with one service for each Kafka cluster that cannot be divided into brokers and
+// controllers. Either a broker votes too and would count twice, or the model text has one name for the whole cluster.
+func withWholeClusters(text []byte, t *topology.Topology) *topology.Topology {
+	for i := range t.Services {
+		brokers := &t.Services[i]
+		controllers := controllersOf(t, brokers)
+		if controllers == nil {
 			continue
 		}
-		for _, c := range s.Calls {
-			if to := t.Find(c.To); to != nil && to.Title == topology.Kafka && to.Partition == nil && !to.External {
-				controllers[s.Name] = to.Name
-			}
+		u := newUpdate(text)
+		u.readAllRecords(t)
+		names := namesOf(t.Services)
+		pair := []string{brokers.Name, controllers.Name}
+		known := slices.DeleteFunc(pair, func(name string) bool { return u.record.services[names[name]] == nil })
+		isStrimzi := controllers.Name == brokers.Name+"-controllers" // no release has counted these among the brokers
+		brokersVote := brokers.Partition.Controllers > controllers.Instances
+		if len(known) == 2 || !brokersVote && (len(known) == 0 || isStrimzi) {
+			continue
 		}
+		whole := wholeCluster(*brokers, controllers)
+		whole.Name = cmp.Or(cmp.Or(known...), brokers.Name)
+		if t.Platform == topology.Compose {
+			members := slices.Concat(brokers.Merged, controllers.Merged, []string{brokers.Name, controllers.Name})
+			whole.Merged = slices.Sorted(slices.Values(without(members, []string{whole.Name})))
+			whole.Remark = "with " + strings.Join(whole.Merged, ", ")
+		}
+		t = renameCallees(t, map[string]string{brokers.Name: whole.Name, controllers.Name: whole.Name})
+		t.Services = slices.DeleteFunc(t.Services, func(s topology.Service) bool {
+			return s.Name != whole.Name && (s.Name == brokers.Name || s.Name == controllers.Name)
+		})
+		*t.Find(whole.Name) = whole
+		if !brokersVote {
+			claim := names[whole.Name] + " needs no separate quorum for its controllers"
+			t.Questions = append(t.Questions, canWait(topology.Assume(whole.Name, claim, importAnew)))
+		}
+		if t.Former != nil {
+			t.Former = withWholeClusters(text, t.Former)
+		}
+		return withWholeClusters(text, t)
 	}
-	return controllers
+	return t
 }
 
-// reportNewBrokers reports if s is new because an earlier release named its whole cluster after a controller.
-func (u *update) reportNewBrokers(s *topology.Service) {
-	if controllers := u.controllers[s.Name]; controllers != "" && !u.added[u.nameOf(controllers)] {
-		u.report("%s has only the controllers. Name %s in your own references to the cluster.",
-			u.nameOf(controllers), u.nameOf(s.Name))
+// wholeCluster returns the brokers s with their dedicated controllers as further members, which hold no replica.
+func wholeCluster(s topology.Service, controllers *topology.Service) topology.Service {
+	p := *s.Partition
+	members := s.Instances + controllers.Instances
+	voters := min(max(p.Controllers, controllers.Instances), members)
+	p.Controllers = 0
+	needed, replicas := p.Size(s.Instances)
+	switch spare := (voters - 1) / 2; {
+	case spare < replicas-needed:
+		s.StaysDown = controllers.StaysDown
+		s.Restart = controllers.Restart
+	case spare == 0 && voters == controllers.Instances: // Neither group survives a failure, and they share no member.
+		needed, replicas = needed+voters, replicas+voters
+	case spare == replicas-needed && voters > replicas: // The larger group fails more often.
+		needed, replicas = voters-spare, voters
 	}
-}
-
-// passControllersOn moves the call to the controllers from the brokers s to their callers, if the model has the brokers as
-// a bare `quorum`. That can have no dependency, and a service around it would rename its members.
-func (u *update) passControllersOn(t *topology.Topology, s *topology.Service, name, controllers string) {
-	if b := u.find(name); controllers == "" || b == nil || b.keyword != "quorum" {
-		return
+	if k, n := p.Size(members); k != needed || n != replicas {
+		p.InSync, p.Replicas = needed, replicas
 	}
-	isToControllers := func(c topology.Call) bool { return c.To == controllers }
-	s.Calls = slices.DeleteFunc(s.Calls, isToControllers)
-	for i := range t.Services {
-		caller := &t.Services[i]
-		for _, c := range caller.Calls {
-			if c.To == s.Name && !slices.ContainsFunc(caller.Calls, isToControllers) {
-				c.To = controllers
-				c.Group = ""
-				c.Optional = c.Optional || syntax.Has[*syntax.Uses](u.clausesNaming(nameFor(caller.Name), name))
-				caller.Calls = append(caller.Calls, c)
-			}
-		}
-	}
-	t.Assume(s.Name, "no requirement names "+name+", whose own results lack its controllers", importAnew)
+	p.Controllers = voters
+	s.Partition = &p
+	s.Instances = members
+	s.Agreement = topology.Majority
+	s.Calls = slices.DeleteFunc(slices.Clone(s.Calls), func(c topology.Call) bool { return c.To == controllers.Name })
+	return s
 }
 
 // limitToPartition replaces the brokers of a Kafka cluster with the replicas of one partition. It returns the

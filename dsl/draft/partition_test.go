@@ -2,7 +2,6 @@ package draft_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"nines/dsl/draft"
@@ -36,34 +35,42 @@ func TestDedicatedControllers(t *testing.T) {
 			roles: []string{broker, controller, controller, controller},
 			want:  []string{"runs container x 1", "needs kafka2", "quorum kafka2 { container x 3 }"},
 		},
-		{
-			roles: []string{combined, combined, controller},
-			want:  []string{"runs container x 2", "needs kafka3", "quorum kafka3 { container x 3 }"},
-		},
+		{roles: []string{combined, combined, controller}, want: []string{"quorum kafka1 { 2 of container x 3 }", "!needs kafka3"}},
+		{roles: []string{combined, controller}, want: []string{"runs 2 of container x 2", "!needs kafka2"}},
+		{roles: []string{broker, controller}, want: []string{"needs kafka2", "!W104"}},
 		{roles: []string{combined, combined, combined}, want: []string{"quorum kafka1 { 2 of container x 3 }"}},
 	} {
 		checkModel(t, draft.New(decodeServices(t, kafkaServices(c.roles...))), nil, c.want)
 	}
 }
 
-// TestControllersOfBareQuorum updates a model whose brokers can have no dependency. Their callers must get the results of
-// a first import, and the members must keep their names.
-func TestControllersOfBareQuorum(t *testing.T) {
-	text := draft.New(decodeServices(t, kafkaServices(broker, broker, broker)))
-	text = append(text, "require shop survives kafka1.container[3]\n"...)
-	top := decodeServices(t, kafkaServices(broker, broker, broker, controller))
-	text, changes := draft.Update(text, top)
-	got, want := unavailabilities(t, text)["shop"], unavailabilities(t, draft.New(top))["shop"]
-	if fmt.Sprintf("%.6g", got) != fmt.Sprintf("%.6g", want) || strings.Contains(fmt.Sprint(changes), "by hand") {
-		t.Errorf("got %g, want %g, after %q in\n%s", got, want, changes, text)
+// TestClusterKeepsItsName updates models that have one name for a cluster. That name must still stand for the brokers
+// and the controllers, whichever role its own server has.
+func TestClusterKeepsItsName(t *testing.T) {
+	original := draft.New(decodeServices(t, kafkaServices(combined, combined, combined)))
+	for _, c := range []struct {
+		roles []string
+		want  string
+	}{
+		{roles: []string{broker, broker, broker, controller}, want: "1 of container x 1"},
+		{roles: []string{controller, controller, controller, broker}, want: "1 of container x 1"},
+		{roles: []string{controller, controller, broker}, want: "3 of container x 3"},
+		{roles: []string{controller, controller, controller, broker, broker, broker}, want: "2 of container x 3"},
+	} {
+		top := decodeServices(t, kafkaServices(c.roles...))
+		text, changes := draft.Update(original, top)
+		checkModel(t, text, changes, []string{"quorum kafka1 { " + c.want, "!Added service", "no separate quorum"})
+		unavailabilities(t, text)
+		if again, changes := draft.Update(text, top); string(again) != string(text) {
+			t.Errorf("%q: the same files change the model: %q", c.roles, changes)
+		}
 	}
 }
 
-// TestClusterNamedAfterController divides a cluster whose name belongs to its only controller.
-func TestClusterNamedAfterController(t *testing.T) {
-	services := func(roles ...string) string { return strings.Replace(kafkaServices(roles...), "1:9092", "2:9092", 1) }
-	text := draft.New(decodeServices(t, services(combined, combined, combined)))
-	text, changes := draft.Update(text, decodeServices(t, services(controller, broker, broker)))
-	checkModel(t, text, changes, []string{"needs kafka2", "needs kafka1", "kafka1 has only the controllers"})
+// TestLoneBrokerGainsController checks that a second single point gets no warning about lost redundancy.
+func TestLoneBrokerGainsController(t *testing.T) {
+	text := draft.New(decodeServices(t, kafkaServices(combined)))
+	text, changes := draft.Update(text, decodeServices(t, kafkaServices(broker, controller)))
+	checkModel(t, text, changes, []string{"runs 2 of container x 2"})
 	unavailabilities(t, text)
 }

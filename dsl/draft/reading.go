@@ -22,20 +22,18 @@ func (u *update) reading(t *topology.Topology) *topology.Topology {
 	t = renameCallees(t, nil)
 	names := namesOf(t.Services)
 	isEarlier := u.hasEarlierRules()
-	u.controllers = dedicatedControllers(t)
 	for i := range t.Services {
 		s := &t.Services[i]
 		name := names[s.Name]
 		was := u.record.services[name]
 		isKept := isEarlier && was != nil
 		u.keepBrokers(t, s, name)
-		u.passControllersOn(t, s, name, u.controllers[s.Name])
-		aboutPartition := limitToPartition(s, name, u.controllers[s.Name] != "")
+		aboutPartition := limitToPartition(s, name, controllersOf(t, s) != nil)
 		if isKept {
 			u.keepReplicas(t, s, was)
 			keepCalls(t, s, was, names)
 		} else if was != nil {
-			u.keepReferencedReplicas(s, was, s.Title == topology.Kafka && len(u.controllers) > 0)
+			u.keepReferencedReplicas(s, was)
 		}
 		u.keepFailoverTime(s, name)
 		u.limitToOneDisk(t, s, name, isKept)
@@ -99,9 +97,9 @@ func (u *update) keepFailoverTime(s *topology.Service, name string) {
 }
 
 // keepReferencedReplicas leaves s the replicas that an earlier release wrongly counted, if the correction would break a
-// reference to one of them. isDivided says that s is the brokers or the dedicated controllers of Kafka.
-func (u *update) keepReferencedReplicas(s *topology.Service, was *recordedService, isDivided bool) {
-	hasControllers := isDivided || s.Partition != nil && s.Partition.Controllers > 0
+// reference to one of them.
+func (u *update) keepReferencedReplicas(s *topology.Service, was *recordedService) {
+	hasControllers := s.Partition != nil && s.Partition.Controllers > 0
 	if was.instances != s.FormerInstances && !hasControllers || s.Instances >= was.instances {
 		return
 	}

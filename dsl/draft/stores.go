@@ -199,8 +199,8 @@ func (in *inquiry) askAboutHiddenStore(caller, store, doubt string) {
 	q.Steps = []Step{{Action: action, Lines: []string{"optional " + store}}}
 }
 
-// hasUneditedPlaceholder reports whether the model has the placeholder as an import wrote it: its line, its param, its
-// open question and the dependencies on it, with no comment of the user's beside them.
+// hasUneditedPlaceholder reports whether the model has the placeholder as an import wrote it: its line, its param and its
+// open question, with no comment of the user's beside them.
 func (u *update) hasUneditedPlaceholder() bool {
 	b, param := u.find(unknownDatabase), u.find("managed")
 	if b == nil || param == nil {
@@ -218,16 +218,7 @@ func (u *update) hasUneditedPlaceholder() bool {
 	}
 	remark, isGenerated := strings.CutPrefix(linesOf(b), externalText(unknownDatabase, unknownDatabaseTitle, "managed")+" # ")
 	repeatsRemark := func(c *syntax.Comment) bool { return strings.Contains(c.Text, unknownDatabase+" is "+remark+".") }
-	uses := 1 // its declaration
-	for _, s := range syntax.OfType[*syntax.Service](u.file.Statements) {
-		for _, needs := range syntax.OfType[*syntax.Needs](s.Clauses) {
-			isPlain := func(n *syntax.Need) bool { return u.codeOf(n) == unknownDatabase }
-			if slices.ContainsFunc(needs.Items, isPlain) && len(u.commentsAfter(needs.EndPos.Offset)) == 0 {
-				uses++
-			}
-		}
-	}
-	return isGenerated && slices.ContainsFunc(u.notes(), repeatsRemark) && u.wordCounts()[unknownDatabase] == uses &&
+	return isGenerated && slices.ContainsFunc(u.notes(), repeatsRemark) &&
 		linesOf(param) == singleSpaced(assumptionNamed("managed").text())
 }
 

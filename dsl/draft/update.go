@@ -51,7 +51,7 @@ func updateKeeping(original []byte, t *topology.Topology, kept []string) outcome
 	if hasTracedShares(t) || !t.Monitored && t.Platform == topology.Unknown && hasObservedShares(text) {
 		text, changes = withStrengths(text, t)
 	}
-	t = keepPools(text, t)
+	t = withWholeClusters(text, keepPools(text, t))
 	if t.Platform == topology.Compose {
 		text, changes = withoutStaleAliases(text, t)
 	}
@@ -212,8 +212,6 @@ type update struct {
 	settings      map[string]savedSettings // by name
 	before, after *drafter                 // previews of the files at the last import and now
 
-	controllers map[string]string // the result of dedicatedControllers
-
 	// The corrections of what earlier releases wrote. See corrections.go.
 	uncorrected []string // the names that must stay as they are
 	corrected   []string // the names that are corrected
@@ -363,7 +361,6 @@ func (u *update) addServices(added []*topology.Service) {
 	for _, s := range added {
 		declarations.WriteString(u.declaration(u.withWritableCalls(s)))
 		u.report("Added service %s.", u.nameOf(s.Name))
-		u.reportNewBrokers(s)
 	}
 	for _, a := range u.newAliases() {
 		declarations.WriteString(a.text())

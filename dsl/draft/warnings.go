@@ -141,7 +141,7 @@ func (u *update) withSuppressions(updated []byte) []byte {
 }
 
 // partitionWarnings returns, by declaration, the codes of the warnings that come from modeling a Kafka cluster as one
-// partition. With too few brokers for a quorum, a lack of redundancy has another cause.
+// partition. With too few brokers for a quorum, a loss of redundancy has another cause.
 func (u *update) partitionWarnings() map[string][]string {
 	codes := map[string][]string{}
 	for _, s := range u.topology.Services {
@@ -150,19 +150,10 @@ func (u *update) partitionWarnings() map[string][]string {
 		}
 		name := u.nameOf(s.Name)
 		codes[name] = []string{smallQuorum}
-		if s.Partition != nil {
+		if was := u.record.services[name]; s.Partition != nil || was != nil && was.instances == 1 {
 			codes[name] = append(codes[name], noRedundancy)
 		}
 		codes[name+"-members"] = codes[name]
-	}
-	for brokers, controllers := range u.controllers {
-		pair := []string{u.nameOf(brokers), u.nameOf(controllers)}
-		for _, name := range pair {
-			if u.added[pair[0]] || u.added[pair[1]] { // Either may shrink as the update divides the cluster.
-				codes[name] = []string{smallQuorum, noRedundancy}
-				codes[name+"-members"] = codes[name]
-			}
-		}
 	}
 	return codes
 }

@@ -187,9 +187,7 @@ func (r *decoder) merge(leaders map[*service]*service) {
 			if to == nil {
 				to = undefinedService(c.To)
 			}
-			if !s.kafka.IsDedicated() || to.Partition == nil { // A controller needs no broker.
-				r.addCall(leaderOf(s), leaderOf(to), c)
-			}
+			r.addCall(leaderOf(s), leaderOf(to), c)
 		}
 	}
 }

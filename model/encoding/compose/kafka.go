@@ -2,6 +2,7 @@ package compose
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"nines/model/encoding/topology"
@@ -26,7 +27,8 @@ func (r *decoder) readKafka(s *service) {
 	}
 }
 
-// connectKafka gives all brokers of each cluster the same partition, and a call to its dedicated controllers.
+// connectKafka gives all brokers of each cluster the same partition, and a call to its dedicated controllers. These
+// need no broker.
 func (r *decoder) connectKafka(g *grouping) {
 	brokers, controllers := map[int][]*service{}, map[int][]*service{} // by set
 	for _, s := range r.services {
@@ -38,6 +40,12 @@ func (r *decoder) connectKafka(g *grouping) {
 	}
 	for set, members := range brokers {
 		partition := weakestPartition(members)
+		voters := 0
+		for _, s := range controllers[set] {
+			partition.Controllers = 0 // unless a broker votes too
+			voters += s.Instances
+			s.Calls = slices.DeleteFunc(s.Calls, func(c topology.Call) bool { return slices.Contains(members, r.byName[c.To]) })
+		}
 		for _, s := range members {
 			if s.Partition != nil {
 				s.Partition = partition
@@ -45,11 +53,10 @@ func (r *decoder) connectKafka(g *grouping) {
 			if controllers[set] == nil {
 				continue
 			}
-			partition.Controllers = 0
-			quorum := controllers[set][0]
-			r.addCall(s, quorum, topology.Call{Source: "process.roles", Pos: s.Pos})
-			if s.kafka.IsController { // It votes too. Its failures then count twice, which is pessimistic.
-				quorum.Instances += s.Instances
+			r.addCall(s, controllers[set][0], topology.Call{Source: "process.roles", Pos: s.Pos})
+			if s.kafka.IsController {
+				voters += s.Instances
+				partition.Controllers = voters
 			}
 		}
 	}

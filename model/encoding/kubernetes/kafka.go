@@ -48,8 +48,8 @@ func (d *decoder) strimziPartition(kafka object, brokers int) *topology.Partitio
 	spec := tryGet(kafka.Node, "spec", "kafka")
 	defaults := topology.Partition{HasRacks: tryGet(spec, "rack") != nil}
 	readKafkaConfig(&defaults, tryGet(spec, "config"))
-	if controllers, dedicated := d.strimziControllers(kafka); dedicated == nil {
-		defaults.Controllers = controllers
+	if combined, dedicated, _ := d.strimziControllers(kafka); combined > 0 {
+		defaults.Controllers = combined + dedicated
 	}
 	weakest := &defaults
 	fewest, most := brokers, 0 // its spare replicas, and all of them
@@ -73,8 +73,9 @@ func (d *decoder) strimziPartition(kafka object, brokers int) *topology.Partitio
 	return weakest
 }
 
-// strimziControllers returns the number of the controllers of a Strimzi cluster, and its node pools that have only that role.
-func (d *decoder) strimziControllers(kafka object) (controllers int, dedicated []object) {
+// strimziControllers counts the controllers of a Strimzi cluster that are brokers too, and the dedicated ones. It also
+// returns the node pools of the latter.
+func (d *decoder) strimziControllers(kafka object) (combined, dedicated int, pools []object) {
 	for _, o := range d.objectsOf("KafkaNodePool") {
 		roles := tryGet(o.Node, "spec", "roles").Items()
 		has := func(role string) bool {
@@ -82,19 +83,20 @@ func (d *decoder) strimziControllers(kafka object) (controllers int, dedicated [
 		}
 		if strimziCluster(o) == kafka.name && o.namespace == kafka.namespace && has("controller") {
 			replicas := tryGet(o.Node, "spec", "replicas").Int(1)
-			controllers += replicas
-			if replicas > 0 && !has("broker") {
-				dedicated = append(dedicated, o)
+			if has("broker") {
+				combined += replicas
+			} else if replicas > 0 {
+				dedicated += replicas
+				pools = append(pools, o)
 			}
 		}
 	}
-	return controllers, dedicated
+	return combined, dedicated, pools
 }
 
 // addStrimziControllers adds a pool for the quorum of a cluster that has dedicated controllers, and returns it or nil.
-// A broker that votes too is in both pools, which is pessimistic.
 func (d *decoder) addStrimziControllers(kafka object, brokers *pool) *pool {
-	controllers, dedicated := d.strimziControllers(kafka)
+	_, controllers, dedicated := d.strimziControllers(kafka)
 	if dedicated == nil {
 		return nil
 	}
