@@ -103,9 +103,9 @@ func (search boundarySearch) narrow(ctx context.Context, b *sweeps.Boundary, sto
 		}
 		return requirements
 	}
-	row := b.Met
+	rows := *b
 	var met *analyze.Analyzer // of b.Met, once that has moved
-	b.Rough = !search.bisect(ctx, b, func(m *compiled.Model) model.Status {
+	decide := func(m *compiled.Model) model.Status {
 		a := &analyze.Analyzer{Model: m, Options: search.base.Options}
 		a.Targets = []string{b.Name}
 		status := search.prober.Status(ctx, a, unmet(m.System))
@@ -113,14 +113,26 @@ func (search boundarySearch) narrow(ctx context.Context, b *sweeps.Boundary, sto
 			met = a
 		}
 		return status
-	})
+	}
+	b.Rough = !search.bisect(ctx, b, decide)
+	// An even quorum is worse than the odd one below it, so a count may pass again just beyond a miss.
+	for search.isCount && !b.Rough && math.Abs(b.Missed.Value-rows.Missed.Value) > 1 && !search.prober.IsSpent() {
+		beyond := 2*b.Missed.Value - b.Met.Value
+		text := strconv.Itoa(int(beyond))
+		if m, err := search.compile(ctx, text); err != nil || decide(m) != model.Pass {
+			break
+		}
+		b.Met = sweeps.ParamValue{Value: beyond, Written: text}
+		b.Missed = rows.Missed
+		b.Rough = !search.bisect(ctx, b, decide)
+	}
 	if met == nil {
 		return
 	}
 	decided := unmet(met.System)
 	others := slices.DeleteFunc(met.Requirements(), func(q *model.Requirement) bool { return slices.Contains(decided, q) })
 	if len(others) > 0 && search.prober.Status(ctx, met, others) != model.Pass {
-		b.Met = row
+		b.Met = rows.Met
 		b.Rough = true
 	}
 }

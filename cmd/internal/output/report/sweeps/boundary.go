@@ -2,6 +2,8 @@ package sweeps
 
 import (
 	"fmt"
+	"math"
+	"strconv"
 
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
@@ -21,6 +23,12 @@ type ParamValue struct {
 	Written string  `json:"written"` // as text, for --set
 }
 
+// isOfCounts reports whether b lies between neighboring whole numbers.
+func (b Boundary) isOfCounts() bool {
+	_, err := strconv.Atoi(b.Met.Written)
+	return err == nil && math.Abs(b.Met.Value-b.Missed.Value) == 1
+}
+
 // boundaryLines returns a sentence for each of the first boundaries, or for all if the table has all services.
 func (s *Sweep) boundaryLines() (lines []string) {
 	const maxLines = 4
@@ -34,6 +42,8 @@ func (s *Sweep) boundaryLines() (lines []string) {
 		switch {
 		case b.Rough:
 			form = "%s stops meeting its %s somewhere between %s = %s and %s."
+		case b.isOfCounts(): // A quorum of 5 can pass where those of 4 and 6 do not.
+			form = "%s meets its %s with %s = %s, but not with %s."
 		case b.Met.Value < b.Missed.Value:
 			form = "%s meets its %s up to %s = %s (missed at %s)."
 		}
