@@ -182,3 +182,6 @@ func (p *Program) beginWrite() (end func()) {
 	p.Stop.wroteLate = p.MustStop()
 	return p.Writing.Unlock
 }
+
+// IsStream reports whether a destination is standard output, a device or a pipe.
+func IsStream(file string) bool { return file == Stdio || disk.IsStream(file) }
