@@ -71,6 +71,9 @@ func (a *Analyzer) describeFix(rater *answer.Rater, fix *model.Improvement, all 
 	fix.Names = namesChangedBy(rater, *fix)
 	fix.AddsSpare = fix.AddsSpare || summary.AddsSpare(rater.System, *fix)
 	fix.Joins = joinedStandby(rater, *fix)
+	if fix.Change == model.HalfDetect && changesOnlyTests(rater.System, rater.Load(fix.Edits)) {
+		fix.Subject.How = "inspection"
+	}
 	fix.NeedsReplication = fix.Change.Adds() && fix.Change != model.Fallback && fix.Settings() == nil &&
 		a.lacksReplication(append([]model.Event{fix.Subject}, fix.Affects...))
 	widenToCopies(rater.System, fix)
@@ -182,4 +185,22 @@ func isNamed(s judge.Setting, fix model.Improvement) bool {
 	// A capacity fix gives the number of replicas in one group, so it must name the others.
 	namesTemplate := slices.Contains(subjects, s.Template) && (fix.Change != model.Capacity || fix.Parts == 1)
 	return namesTemplate || slices.Contains(subjects, s.Declared)
+}
+
+// changesOnlyTests reports whether the detection times that differ in the edited model, which may be nil, are all those of
+// periodic tests.
+func changesOnlyTests(original, edited *model.System) (found bool) {
+	for i := 0; edited != nil && i < min(len(original.Parts), len(edited.Parts)); i++ {
+		before, after := original.Parts[i].DeclaredModes(), edited.Parts[i].DeclaredModes()
+		for k, m := range before[:min(len(before), len(after))] {
+			if m.Detect == nil || after[k].Detect == nil || m.Detect.Mean() == after[k].Detect.Mean() {
+				continue
+			}
+			if m.Inspection == nil {
+				return false
+			}
+			found = true
+		}
+	}
+	return found
 }

@@ -111,6 +111,28 @@ func TestPlanBuysOnlyWhatItNeeds(t *testing.T) {
 	}
 }
 
+// TestPlanGoesOnlyAsFarAsNeeded compares the numbers that plans write with formulas.
+func TestPlanGoesOnlyAsFarAsNeeded(t *testing.T) {
+	const (
+		pods = "param n = 1\nscenario \"more\" { n = 9 }\ncomponent pod { fails every 9d repair 1d costs 200/mo }\n" +
+			"service s { runs pod x n }\n" // n pods give n nines
+		manual = "component pg { fails every 1y repair 1d }\nstandby s { pg x 3 detect 20m switch 3h }\n" // fails over once a year
+	)
+	for _, c := range []struct{ text, flags, want string }{
+		{text: pods + "slo s 99.98%", want: "param n = 4"},
+		{text: pods + "slo s 99.9998%", flags: "--meet-all", want: "param n = 6"},
+		{text: pods + "slo s 99.9998%", flags: "--to 99.8%", want: "param n = 6"},
+		{text: manual + "require s.downtime <= 150m/y", want: "detect 20m switch 2h"},
+		{text: manual + "require s.downtime <= 25m/y", want: "detect 10m switch 10m"},
+		{text: manual + "require s.downtime <= 3m/y", want: "detect 1m switch 1m"},
+		{text: manual + "require s.downtime <= 150m/y\nrequire s.mean_outage <= 25m", want: "detect 10m switch 10m"},
+	} {
+		if saved := savedPlan(t, c.text, strings.Fields(c.flags)...); !strings.Contains(saved, c.want) {
+			t.Errorf("got\n%s\nwant %q", saved, c.want)
+		}
+	}
+}
+
 // TestEngineersChoice checks what the plan for all requirements writes, where a less sensible plan would pass too.
 func TestEngineersChoice(t *testing.T) {
 	const (
@@ -124,6 +146,12 @@ func TestEngineersChoice(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{name: "shorter timeout", text: search + "service api { calls search timeout 2s }", want: "timeout 300ms"},
 		{name: "earlier retry", text: search + "service api { calls search timeout 2s retry 1 }", want: "timeout 300ms retry 1"},
+		{name: "first timeout", text: search + "service api { needs search }", want: "calls search timeout 300ms retry 1"},
+		{name: "only instance", text: "component vm { fails every 9d repair 1d }\nservice s { runs vm }\nslo s 99.998%", want: "vm x 5"},
+		{
+			name: "valve that also trips", want: "any of valve x 2",
+			text: strings.Replace(valve, "}", "fails every 5y repair 8h }", 1) + "system sif = valve\nslo sif 99.9%",
+		},
 		{name: "cache server", text: cached + "slo feed 99.99%", want: "redis x 2"},
 		{name: "active cache server", text: cached + "require feed.outages <= 1/y", want: "any of redis x 2"},
 		{name: "valve", text: valve + "system sif = valve\nrequire sif.unavailability <= 0.001", want: "any of valve x 2"},

@@ -148,33 +148,6 @@ func (f *Finder) addFailoverStep(k Kind, standby *syntax.Standby, time syntax.Qu
 	f.add(k, times, time)
 }
 
-// addRetriedTimeout adds the dial that gives up on a slow call early enough for a retry to meet a limit on latency.
-func (f *Finder) addRetriedTimeout(k Kind, call *syntax.Calls) {
-	sites := f.sitesOf(call.Timeout)
-	if sites == nil {
-		return
-	}
-	k.CutsTail = true
-	d := &Dial{Kind: k, Use: call.Timeout.Extent().ModelPos(), From: writeTime(sites[0].value), site: sites[0]}
-	for _, seconds := range slices.Backward(times.round) {
-		const leastShare = 0.2 // of the limit; a shorter timeout would repeat many ordinary calls
-		leavesTime := func(q model.Requirement) bool {
-			return q.Latency != nil && leastShare*q.Within <= seconds && seconds < q.Within
-		}
-		if seconds >= d.site.value || !slices.ContainsFunc(f.sys.Requirements, leavesTime) {
-			continue
-		}
-		r := Rung{To: writeTime(seconds), Factor: d.site.value / seconds}
-		r.Edits = times.edits(sites, 1/r.Factor)
-		if call.Retry == nil {
-			r.Edits = append(r.Edits, f.text.Edits(model.Retry, []model.Pos{call.Extent().ModelPos()})...)
-			r.To.Words += ", with one retry"
-		}
-		d.Rungs = append(d.Rungs, r)
-	}
-	f.keep(d)
-}
-
 func (f *Finder) keep(d *Dial) {
 	if d.Rungs != nil {
 		f.found = append(f.found, d)

@@ -162,8 +162,14 @@ func inEachGroup(sys *model.System, g *candidate, domain string) string {
 		return "each of " + all
 	case len(groups) > 1:
 		return innermost + " for each of " + all
-	case innermost == "":
+	}
+	return inEachCopy(domain)
+}
+
+// inEachCopy is inEachGroup for the copies of one group.
+func inEachCopy(domain string) string {
+	if domain == "" {
 		return "each copy"
 	}
-	return innermost + " of each copy"
+	return domain[strings.LastIndexByte(domain, '.')+1:] + " of each copy"
 }
