@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -273,7 +274,8 @@ func TestCommandReference(t *testing.T) {
 	var b strings.Builder
 	b.WriteString("# Commands\n\n<!-- Generated from --help. To update it, run: UPDATE=1 go test ./cmd/internal/integration -run TestCommandReference -->\n\n")
 	b.WriteString("This page has the output of `nines --help` and of `nines COMMAND --help` for every command. The flags\n")
-	b.WriteString("`--help`, `--max-memory`, `--no-color` and `--timeout` work everywhere, and are listed once. See also\n")
+	b.WriteString("`--help`, `--max-memory`, `--no-color` and `--timeout` work everywhere, and are listed once, like the\n")
+	b.WriteString("[shared flags](#shared-flags). If you omit an optional input model, nines uses the only `*.nines` file in the current folder. See also\n")
 	b.WriteString("[file formats](file-formats.md), and [limits and exit codes](limits.md).\n\n")
 	fmt.Fprintf(&b, "```text\n%s```\n", overview)
 	_, completions, _ := run("__complete", "") // one line for each command, with its name and its description
@@ -285,14 +287,66 @@ func TestCommandReference(t *testing.T) {
 	for _, command := range commands {
 		fmt.Fprintf(&b, "| [`%[1]s`](#nines-%[1]s) | %[2]s |\n", command[1], command[2])
 	}
-	onlyHeading := regexp.MustCompile(`^(Flags|Less common flags|Limits):$`)
 	globalFlag := regexp.MustCompile(`(?m)^  (-h,|   ) --(help|max-memory|no-color|timeout) .*\n( {8,}.*\n)*`)
+	const defaultModel = "Without FILE, nines uses the only *.nines file in the current folder.\n\n"
+	var helps []string
 	for _, command := range commands {
 		_, help, _ := run(command[1], "--help")
-		sections := strings.Split(strings.TrimSpace(globalFlag.ReplaceAllString(help, "")), "\n\n")
-		help = strings.Join(slices.DeleteFunc(sections, onlyHeading.MatchString), "\n\n") + "\n"
-		fmt.Fprintf(&b, "\n## nines %s\n\n```text\n%s```\n", command[1], help)
+		helps = append(helps, strings.Replace(globalFlag.ReplaceAllString(help, ""), defaultModel, "", 1))
+	}
+	shared := sharedFlags(helps)
+	b.WriteString("\n## Shared flags\n\n| Flag | Meaning |\n|---|---|\n")
+	for _, name := range slices.Sorted(maps.Keys(shared)) {
+		fmt.Fprintf(&b, "| `%s` | %s |\n", shared[name].usage, shared[name].meaning)
+	}
+	for i, command := range commands {
+		fmt.Fprintf(&b, "\n## nines %s\n\n%s", command[1], commandSection(helps[i], shared))
 	}
 	old, _ := os.ReadFile(file)
 	compare(t, file, string(old), b.String())
+}
+
+// flagEntry matches the lines of one flag in a help text.
+var flagEntry = regexp.MustCompile(`(?m)^  ((?:-\w,|   ) (--[a-z-]+)(?: \S+)?)  +(.*\n(?: {8,}.*\n)*)`)
+
+type describedFlag struct{ name, usage, meaning string }
+
+func parseFlagEntry(entry string) describedFlag {
+	m := flagEntry.FindStringSubmatch(entry)
+	return describedFlag{name: m[2], usage: strings.TrimSpace(m[1]), meaning: strings.Join(strings.Fields(m[3]), " ")}
+}
+
+// sharedFlags returns the most common description of each flag, if at least three commands have it. It leaves out
+// --format and --all, whose meaning depends on the command.
+func sharedFlags(helps []string) map[string]describedFlag {
+	shared := map[string]describedFlag{}
+	counts := map[describedFlag]int{}
+	for _, entry := range flagEntry.FindAllString(strings.Join(helps, ""), -1) {
+		f := parseFlagEntry(entry)
+		counts[f]++
+		if counts[f] >= 3 && counts[f] > counts[shared[f.name]] && f.name != "--format" && f.name != "--all" {
+			shared[f.name] = f
+		}
+	}
+	return shared
+}
+
+// commandSection returns the help of a command as Markdown, with only the names of the shared flags.
+func commandSection(help string, shared map[string]describedFlag) string {
+	var names []string
+	help = flagEntry.ReplaceAllStringFunc(help, func(entry string) string {
+		f := parseFlagEntry(entry)
+		if shared[f.name] != f {
+			return entry
+		}
+		names = append(names, "`"+f.name+"`")
+		return ""
+	})
+	onlyHeading := regexp.MustCompile(`^(Flags|Less common flags|Limits):$`)
+	sections := slices.DeleteFunc(strings.Split(strings.TrimSpace(help), "\n\n"), onlyHeading.MatchString)
+	text := "```text\n" + strings.Join(sections, "\n\n") + "\n```\n"
+	if names != nil {
+		text += "\n[Shared flags](#shared-flags): " + strings.Join(names, ", ") + "\n"
+	}
+	return text
 }
