@@ -3,7 +3,7 @@ package draft
 import (
 	"strings"
 
-	"nines/internal/markers"
+	"nines/dsl/internal/markers"
 )
 
 // A marker is the machine-readable part of a generated comment, written as [tag] or [tag: value]. The text around it is

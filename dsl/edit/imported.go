@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"nines/dsl/internal/advice"
+	"nines/dsl/internal/markers"
 	"nines/dsl/syntax"
-	"nines/internal/markers"
 	"nines/model"
 )
 

@@ -89,8 +89,7 @@ func TestPublicPackagesNameTheirAudience(t *testing.T) {
 
 // TestTopLevel checks that the root of the repository has no unexpected files.
 func TestTopLevel(t *testing.T) {
-	want := strings.Fields("cmd dsl internal model montecarlo examples testdata docs " +
-		"go.mod go.sum README.md LICENSE CONTRIBUTING.md")
+	want := strings.Fields("cmd dsl model montecarlo examples testdata docs go.mod go.sum README.md LICENSE CONTRIBUTING.md")
 	entries, err := os.ReadDir(repo)
 	if err != nil {
 		t.Fatal(err)

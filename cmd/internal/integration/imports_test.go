@@ -13,7 +13,7 @@ import (
 // mayImport lists, for each package, the packages of this module that it may import. A trailing /... means a package
 // and everything below it.
 var mayImport = map[string][]string{
-	"internal/markers":      {},
+	"dsl/internal/markers":  {},
 	"dsl/internal/forms":    {},
 	"dsl/syntax":            {"dsl/internal/forms", "model", "model/dist"}, // the names of the laws, and which name was meant
 	"model/dist":            {},
@@ -120,6 +120,7 @@ var mayImport = map[string][]string{
 	"cmd/internal/judge": {"model", "model/dist", "cmd/internal/words/..."},
 
 	"cmd/internal/input/compiled": {"dsl", "dsl/edit", "model", "cmd/internal/words/..."},
+	"cmd/internal/input/markers":  {},
 	"cmd/internal/input/load":     {"dsl/...", "model", "model/encoding/...", "cmd/internal/input/compiled", "cmd/internal/words/..."},
 	// Only the commands may import these two, so that HCL stays out of the library and out of the browser.
 	"cmd/internal/input/tfconfig":  {"model", "model/encoding/textfile"},
@@ -137,14 +138,14 @@ var mayImport = map[string][]string{
 
 	// No package of this group may import an engine, except as engineCallers says. None may import load, because the
 	// analysis also runs in browsers, which need no importers.
-	"cmd/internal/analyze":             {"dsl", "dsl/edit", "dsl/syntax", "model", "cmd/internal/analyze/...", "cmd/internal/input/compiled", "cmd/internal/judge", "cmd/internal/words/..."},
+	"cmd/internal/analyze":             {"dsl", "dsl/edit", "dsl/syntax", "model", "cmd/internal/analyze/...", "cmd/internal/input/compiled", "cmd/internal/judge", "cmd/internal/input/markers", "cmd/internal/words/..."},
 	"cmd/internal/analyze/answer":      {"model", "model/dist", "model/bdd", "model/markov", "cmd/internal/analyze/latency", "cmd/internal/judge", "cmd/internal/words/..."},
-	"cmd/internal/analyze/dials":       {"dsl", "dsl/edit", "dsl/syntax", "model", "cmd/internal/words/..."},
+	"cmd/internal/analyze/dials":       {"dsl", "dsl/edit", "dsl/syntax", "model", "cmd/internal/input/markers", "cmd/internal/words/..."},
 	"cmd/internal/analyze/reach":       {"dsl/edit", "model", "cmd/internal/analyze/answer", "cmd/internal/analyze/dials", "cmd/internal/analyze/improve", "cmd/internal/judge", "cmd/internal/words/..."},
 	"cmd/internal/analyze/improve":     {"model", "cmd/internal/analyze/answer", "cmd/internal/judge", "cmd/internal/words/..."},
 	"cmd/internal/analyze/gate":        {"model", "cmd/internal/judge", "cmd/internal/words/..."},
 	"cmd/internal/analyze/latency":     {"model", "model/dist"},
-	"cmd/internal/analyze/pitfall":     {"dsl", "dsl/syntax", "model", "model/dist", "cmd/internal/analyze/answer", "cmd/internal/analyze/pitfall/reading", "cmd/internal/words/..."},
+	"cmd/internal/analyze/pitfall":     {"dsl", "dsl/syntax", "model", "model/dist", "cmd/internal/analyze/answer", "cmd/internal/analyze/pitfall/reading", "cmd/internal/input/markers", "cmd/internal/words/..."},
 	"cmd/internal/analyze/replay":      {"dsl/syntax", "model", "model/dist", "model/history", "cmd/internal/words/..."},
 	"cmd/internal/analyze/uncertainty": {"model"},
 
@@ -313,8 +314,8 @@ func TestImports(t *testing.T) {
 			t.Errorf("%s: package %s is not in the import table", file, pkg)
 		}
 		allowed = slices.Concat(allowed, engineCallers[pkg], engineCallers[file])
-		if matches("dsl/...", pkg) || matches("cmd/internal/analyze/...", pkg) {
-			allowed = append(allowed, "internal/markers")
+		if matches("dsl/...", pkg) {
+			allowed = append(allowed, "dsl/internal/markers")
 		}
 		for _, spec := range parsed.Imports {
 			imported, ours := strings.CutPrefix(strings.Trim(spec.Path.Value, `"`), "nines/")

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/dsl/internal/markers"
 	"nines/dsl/syntax"
-	"nines/internal/markers"
 	"nines/model"
 )
 

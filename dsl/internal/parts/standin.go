@@ -5,10 +5,10 @@ import (
 	"math"
 	"math/big"
 
+	"nines/dsl/internal/markers"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/internal/units"
 	"nines/dsl/syntax"
-	"nines/internal/markers"
 	"nines/model"
 )
 

@@ -7,11 +7,11 @@ import (
 
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/inspect"
+	"nines/dsl/internal/markers"
 	"nines/dsl/internal/nodes"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/internal/units"
 	"nines/dsl/syntax"
-	"nines/internal/markers"
 	"nines/model"
 )
 

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/input/markers"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/written"
 	"nines/dsl/syntax"
-	"nines/internal/markers"
 	"nines/model"
 )
 
@@ -37,7 +37,7 @@ func basisOf(comment string) basis {
 		return checked
 	case markers.Has(comment, markers.Unconfirmed):
 		return unconfirmed
-	case slices.ContainsFunc(markers.All(comment), markers.Marker.CitesSLA):
+	case markers.CitesSLA(comment):
 		return sla
 	case markers.Has(comment, markers.Guess):
 		return guess
@@ -65,21 +65,16 @@ type inputLine struct {
 	names []string
 }
 
-// isMarked reports whether a text has the record of an import, or a guess. Only then do the markers of a file count.
-func isMarked(text string) bool {
-	return markers.MayHave(text, markers.Record) || markers.Has(text, markers.Guess)
-}
-
 // ReadEvidence returns the markers in the files of a model, or nil if there are none. The params in set have been given
 // new values, so their markers do not count.
 func ReadEvidence(subject Subject, set map[string]string) *Evidence {
 	e := &Evidence{sys: subject.System, lines: map[lineIn]inputLine{}, params: map[string]basis{}}
 	for file, statements := range subject.files {
-		if !isMarked(string(subject.Texts[file])) { // This saves walking the tree.
+		if !markers.IsMarked(string(subject.Texts[file])) { // This saves walking the tree.
 			continue
 		}
 		_, comments := written.Split(subject.Texts[file], statements)
-		if slices.ContainsFunc(slices.Collect(maps.Values(comments)), isMarked) {
+		if slices.ContainsFunc(slices.Collect(maps.Values(comments)), markers.IsMarked) {
 			e.addFile(file, statements, comments, set)
 		}
 	}

@@ -33,18 +33,3 @@ func TestSettingsIn(t *testing.T) {
 		t.Errorf("got %q from another marker", service)
 	}
 }
-
-func TestCitesSLA(t *testing.T) {
-	for comment, want := range map[string]bool{
-		"# [sla] text [guess]":                    true,
-		"# [sla: aws.s3] text":                    true,
-		"# S3, by its SLA [source: nines known]":  true,
-		"# a database [source: a typical SLA]":    true,
-		"# a database [source: our own incident]": false,
-		"# [slack] text":                          false,
-	} {
-		if got := slices.ContainsFunc(All(comment), Marker.CitesSLA); got != want {
-			t.Errorf("%s: got %t, want %t", comment, got, want)
-		}
-	}
-}

@@ -3,7 +3,7 @@ package markers
 
 import "strings"
 
-// These tags are read outside dsl/draft. docs/reference/importers.md explains them.
+// docs/reference/importers.md explains these tags.
 const (
 	Advice      = "advice"
 	Background  = "background"
@@ -52,9 +52,6 @@ func Leading(comment string) Marker {
 // Has reports whether a text has the marker [tag], without a value.
 func Has(text, tag string) bool { return strings.Contains(text, "["+tag+"]") }
 
-// MayHave reports whether a text may have a marker with the tag. If not, there is no need to parse it.
-func MayHave(text, tag string) bool { return strings.Contains(text, "["+tag) }
-
 // Is reports whether m is [tag], without a value.
 func (m Marker) Is(tag string) bool { return m.Tag == tag && m.Value == "" }
 
@@ -69,10 +66,4 @@ func SettingsIn(comment string) (service string, facts []string) {
 	}
 	fields := strings.Split(m.Value, "; ")
 	return fields[0], fields[1:]
-}
-
-// CitesSLA reports whether m marks a value that comes from an SLA. Early releases wrote a [source] marker for that.
-func (m Marker) CitesSLA() bool {
-	isEarly := strings.HasSuffix(m.Before, "its SLA ") || strings.HasPrefix(m.Value, "a typical SLA")
-	return m.Tag == SLA || m.Tag == "source" && isEarly
 }
