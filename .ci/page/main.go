@@ -223,6 +223,11 @@ func (t *trial) testEditing(name string) error {
 		func() error { return t.dragToMaximum("fix") },
 		func() error { return t.expectDowntime("site", "12.7 h") },
 
+		// A slider follows a typed value, so its range is around that value.
+		func() error { return t.replaceModel("param fix = 50m\nservice site { fails every 120d repair fix }\n") },
+		func() error { return t.expectDowntime("site", "2.54 h") },
+		func() error { return t.expect("params", "50m") },
+
 		// Load one of the page's example models.
 		func() error { return t.pick("examples", "1") },
 		func() error { return t.expectDowntime("shop", "24.4 min") },
