@@ -67,10 +67,13 @@ func rankedCauses(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) 
 		listed = MaxCauses
 	}
 	rest = Sum(rows[listed:])
+	// A short list omits simulated causes only if their whole interval is too small, so that noise does not decide.
+	mayMatter := rest.Share >= minShare || rest.Simulated() && rest.Share*rest.High >= minShare*rest.Down
+	if mayMatter && len(rows) <= fewCauses {
+		return rows[:countAbove(rows, math.SmallestNonzeroFloat64)], Cause{}
+	}
 	if rest.Share < minShare {
 		rest = Cause{}
-	} else if len(rows) <= fewCauses {
-		return rows[:countAbove(rows, math.SmallestNonzeroFloat64)], Cause{}
 	}
 	return rows[:listed], rest
 }
