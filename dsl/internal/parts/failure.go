@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/eval"
@@ -236,8 +237,16 @@ func (b *Builder) warnIfMostlyDown(s Subject, f *syntax.Fails, m model.Mode) {
 		b.Report("W124", f.Span,
 			"`%s` is down at least half of the time: it fails after %s on average and takes %s to recover.",
 			s.Name, diag.SecondsText(up), diag.SecondsText(down)).
-			Help("Check whether the time between failures and the repair time are swapped.")
+			Help("%s whether the time between failures and the repair time are swapped.", monthsOrCheck(f))
 	}
+}
+
+// monthsOrCheck begins the help for a time to failure that is too short. It offers months if f has the unit `m`.
+func monthsOrCheck(f *syntax.Fails) string {
+	if n, isNumber := f.Every.(*syntax.Number); isNumber && strings.TrimLeft(n.Text, "0123456789.") == "m" {
+		return fmt.Sprintf("`m` means minutes, so write `%so` for months. Otherwise check", n.Text)
+	}
+	return "Check"
 }
 
 // checkFailureOptions reports the first option of the clause f that does not fit the subject s or the kind of failure.
@@ -298,7 +307,7 @@ func (b *Builder) hangMode(s Subject, f *syntax.Fails) model.Mode {
 		b.Report("W124", f.Span,
 			"`%s` is down at least half of the time: it hangs after %s on average, and stays hung for %s.",
 			s.Name, diag.SecondsText(m.Every.Mean()), diag.SecondsText(m.Detect.Mean())).
-			Help("Check whether the times after `every` and `for` are swapped.")
+			Help("%s whether the times after `every` and `for` are swapped.", monthsOrCheck(f))
 	}
 	return m
 }

@@ -197,7 +197,7 @@ func isAlwaysMet(q *model.Requirement) bool {
 	return false
 }
 
-// warnComparison warns if the requirement q, which is written as m, is always met or looks reversed.
+// warnComparison warns if the requirement q, which is written as m, is always met or looks mistyped.
 func warnComparison(b *nodes.Builder, q *model.Requirement, m *syntax.Measure) {
 	switch {
 	case isAlwaysMet(q):
@@ -212,6 +212,9 @@ func warnComparison(b *nodes.Builder, q *model.Requirement, m *syntax.Measure) {
 		b.Report("W106", m.Span,
 			"The comparison looks reversed: this requirement is missed when `%s` gets better.", m.Name.Text).
 			Help("Did you mean `%s`?", opposite)
+	case q.Measure == model.Availability && q.Bound.P < 0.01:
+		b.Report("N354", m.Bound.Extent(), "This SLO is below 1 %%, so it lets almost every request fail.").
+			Help("Did you mean `%.10g%%`?", q.Bound.P*100*100)
 	}
 }
 
