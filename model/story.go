@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// A Story lists the events of one simulated run in order of time. The run starts with every component new.
+// A Story lists the events of one simulated run in order of time. The run starts new, or in the steady state.
 type Story struct {
 	Run        int     // the number of the run, from 0
 	Runs       int     // the run is the worst of this many

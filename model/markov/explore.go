@@ -98,9 +98,16 @@ func (x *explorer[S]) emit(to S, rate float64) {
 		// The chain holds only finished states, so its length is the number of the current state.
 		x.err = fmt.Errorf("%w, from state %v to %v", err, x.states[x.chain.Len()], to)
 	} else if len(x.states) > x.opts.MaxStates {
-		x.err = fmt.Errorf("%w: more than %d states", ErrSize, x.opts.MaxStates)
+		x.err = stateLimit(x.opts.MaxStates)
 	}
 }
+
+// A stateLimit is the ErrSize of a chain that exceeds Options.MaxStates. Its method MaxStates tells it from the others.
+type stateLimit int
+
+func (l stateLimit) Error() string  { return fmt.Sprintf("%v: more than %d states", ErrSize, int(l)) }
+func (l stateLimit) Unwrap() error  { return ErrSize }
+func (l stateLimit) MaxStates() int { return int(l) }
 
 // A Jump is a change of state at a fixed time in each period. It is like a [Shift], but refers to states by their
 // values instead of their numbers.

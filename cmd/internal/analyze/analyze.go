@@ -68,6 +68,9 @@ func (o Options) engines() answer.Engines {
 // IsLimit reports whether err means that the solver or the simulator stopped at one of its limits.
 func IsLimit(err error) bool { return answer.IsLimit(err) }
 
+// ErrNodes is the limit that MaxNodes raises.
+var ErrNodes = answer.ErrNodes
+
 // HalfTime returns a context with half of the time that ctx has left, for results that an output can do without.
 func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) { return answer.HalfTime(ctx) }
 

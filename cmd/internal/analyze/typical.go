@@ -12,8 +12,8 @@ import (
 	"nines/montecarlo"
 )
 
-// This file chooses the median of several simulated runs. Each is the first run of its own seed, so it can be simulated
-// again, and only its downtime has to be kept.
+// This file chooses a typical one of several simulated runs. Each is the first run of its own seed, so it can be simulated
+// again, and only its totals have to be kept.
 
 // Unless the user chooses the number of runs, they get typicalEvents events in all, within these limits. Of 81 runs,
 // the median lies between the 39th and the 61st percentile with a probability of 95 %.
@@ -27,15 +27,22 @@ const (
 // the golden ratio.
 const seedStride = 0x9e3779b97f4a7c15
 
-// A medianRun is the run with the median downtime.
+// A medianRun is a run whose downtime is near the median.
 type medianRun struct {
 	*model.Story
 	opts      SimulateOptions // simulate it again
 	downtimes []float64       // of all runs, in ascending order
 }
 
+// HasSteadyState reports whether all hard dependencies of a service are repaired. If so, its typical run comes from the
+// steady state, and otherwise from a new system.
+func (a *Analyzer) HasSteadyState(service string) bool {
+	i := slices.IndexFunc(a.System.Targets, func(t model.Target) bool { return t.Name == service })
+	return len(summary.FactsOf(a.System, a.System.Targets[i]).Unrepaired) == 0
+}
+
 // TypicalRun simulates a service opts.Runs times, or as often as it can afford if that is 0. It returns the timeline of
-// the run with the median downtime. No further run begins after opts.Time.
+// a run near the median downtime. No further run begins after opts.Time.
 func (a *Analyzer) TypicalRun(ctx context.Context, service string, opts SimulateOptions) (*model.Story, error) {
 	median, err := a.medianRun(ctx, service, opts)
 	return median.Story, err
@@ -47,14 +54,18 @@ func (a *Analyzer) medianRun(ctx context.Context, service string, asked Simulate
 		return medianRun{}, err
 	}
 	a.Progress().Begin("simulating")
-	optionsOf := func(run int) SimulateOptions {
-		return SimulateOptions{
-			Targets: []string{target},
-			At:      asked.At,
-			Seed:    asked.Seed + uint64(run)*seedStride,
-		}
+	first := SimulateOptions{Targets: []string{target}, At: cmp.Or(asked.At, a.System.Mission, model.Year), Seed: asked.Seed}
+	if a.HasSteadyState(service) {
+		first.Horizon = first.At
 	}
+	optionsOf := func(run int) SimulateOptions {
+		opts := first
+		opts.Seed += uint64(run) * seedStride
+		return opts
+	}
+	budget := monthlyBudget(a.System, target)
 	var downtimes []float64
+	var missed []int // months
 	runs := asked.Runs
 	start := time.Now()
 	for run := 0; run < max(runs, 1); run++ {
@@ -62,7 +73,12 @@ func (a *Analyzer) medianRun(ctx context.Context, service string, asked Simulate
 		if err != nil {
 			return medianRun{}, err
 		}
-		downtimes = append(downtimes, story.Sums[0].Downtime)
+		sum := story.Sums[0]
+		downtimes = append(downtimes, sum.Downtime)
+		missed = append(missed, 0)
+		if budget > 0 && story.Length == summary.YearLength {
+			missed[run] = newCalendar(sum.Target, story.Happenings).monthsOver(budget, sum.Downtime)
+		}
 		if runs == 0 {
 			affordable := typicalEvents / max(1, len(story.Happenings))
 			runs = min(max(affordable, minTypicalRuns), maxTypicalRuns) | 1 // an odd number has a middle
@@ -71,9 +87,7 @@ func (a *Analyzer) medianRun(ctx context.Context, service string, asked Simulate
 			runs = len(downtimes)
 		}
 	}
-	order := lists.Indexes(runs)
-	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(downtimes[i], downtimes[j]) })
-	middle := order[runs/2]
+	middle := mostTypical(downtimes, missed)
 	story, err := montecarlo.Tell(ctx, a.System, optionsOf(middle))
 	if err != nil {
 		return medianRun{}, err
@@ -82,6 +96,36 @@ func (a *Analyzer) medianRun(ctx context.Context, service string, asked Simulate
 	story.Runs = runs
 	slices.Sort(downtimes)
 	return medianRun{Story: story, opts: optionsOf(middle), downtimes: downtimes}, nil
+}
+
+// mostTypical chooses from the fifth of the runs that are nearest to the median downtime. It returns the run that is
+// closest to the median number of missed months.
+func mostTypical(downtimes []float64, missed []int) int {
+	order := lists.Indexes(len(downtimes))
+	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(downtimes[i], downtimes[j]) })
+	middle := len(order) / 2
+	near := []int{order[middle]}
+	for step := 1; step <= len(order)/10; step++ {
+		near = append(near, order[middle+step], order[middle-step])
+	}
+	usual := slices.Sorted(slices.Values(missed))[middle]
+	distance := func(run int) int { return max(missed[run]-usual, usual-missed[run]) }
+	return slices.MinFunc(near, func(i, j int) int { return cmp.Compare(distance(i), distance(j)) })
+}
+
+// monthlyBudget returns the share of the requests to a target that may fail in a month, or 0 if no SLO says so.
+func monthlyBudget(sys *model.System, target string) float64 {
+	var ofWindows, ofAverage float64
+	for _, q := range sys.Requirements {
+		switch share, isSLO := q.ErrorBudget(&sys.Targets[q.Target]); {
+		case !isSLO || sys.Targets[q.Target].Name != target:
+		case q.Confidence.P == 0:
+			ofAverage = min(share, cmp.Or(ofAverage, share))
+		case q.Window == summary.UsualWindow:
+			ofWindows = min(share, cmp.Or(ofWindows, share))
+		}
+	}
+	return cmp.Or(ofWindows, ofAverage)
 }
 
 // asInSLO returns the target that counts the downtime of a service as its SLO does. If its SLOs count different outages,
@@ -126,11 +170,16 @@ func (a *Analyzer) TypicalYear(ctx context.Context, service string, runs int) (*
 	c := newCalendar(sum.Target, median.Happenings)
 	median.Story = nil // frees its events for those of the next run
 
+	year := &summary.Year{Target: sum.Target, Downtime: sum.Downtime, Downtimes: median.downtimes, IsFirst: median.opts.Horizon == 0}
+
 	// A timeline leaves out random errors, whose rate can change with every failure. But the totals of a run have them,
 	// and a shorter run with the same seed is the beginning of the longer one.
 	if c.lacksErrors(sum.Downtime) {
 		for month := range summary.YearMonths {
 			median.opts.At = float64(month+1) * summary.UsualWindow
+			if !year.IsFirst {
+				median.opts.Horizon = median.opts.At
+			}
 			beginning, err := montecarlo.Tell(ctx, a.System, median.opts)
 			if err != nil {
 				return nil, err
@@ -138,7 +187,6 @@ func (a *Analyzer) TypicalYear(ctx context.Context, service string, runs int) (*
 			c.months[month].errors = c.errorsIn(month, beginning.Sums[0].Downtime)
 		}
 	}
-	year := &summary.Year{Target: sum.Target, Downtime: sum.Downtime, Downtimes: median.downtimes}
 	for i := range year.Months {
 		year.Months[i] = c.months[i].inSeconds()
 	}

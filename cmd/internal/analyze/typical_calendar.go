@@ -43,9 +43,6 @@ func newCalendar(t model.Target, happenings []model.Happening) *calendar {
 		for _, e := range h.Effects {
 			c.advance(h.Time)
 			c.setFailing(e.Failing, model.Event{Name: summary.GroupName(h.Name, h.Kind), Cause: h.Kind})
-			if h.Time == 0 && e.Begins { // an outage that is already under way counts as long enough
-				c.outage = model.Year + t.Over
-			}
 		}
 	}
 	c.advance(summary.YearLength)
@@ -149,6 +146,7 @@ func (c *calendar) count(day int, seconds, weight float64) {
 const (
 	rounding   = 1e-9 // relative
 	clockError = 1e-5 // in seconds, for thousands of events, each of whose times is exact to 1e-16 of a year
+	dateError  = 1e-3 // in seconds, by which a warm-up may move maintenance into another day or into the service hours
 )
 
 func (c *calendar) isDown() bool {
@@ -178,6 +176,18 @@ func (c *calendar) lacksErrors(downtime float64) bool {
 	return c.errorsIn(summary.YearMonths-1, downtime) > 0
 }
 
+// monthsOver counts the months in which more than a share of the requests fail, given the downtime of the whole run. It
+// spreads random errors evenly.
+func (c *calendar) monthsOver(share, downtime float64) (count int) {
+	errors := c.errorsIn(summary.YearMonths-1, downtime) / summary.YearMonths
+	for _, m := range c.months {
+		if m.failed+errors > share*m.requests {
+			count++
+		}
+	}
+	return count
+}
+
 // inSeconds converts each share of the month's requests to that share of its service hours.
 func (m *monthTally) inSeconds() summary.Month {
 	perRequest := m.open / m.requests
@@ -189,6 +199,9 @@ func (m *monthTally) inSeconds() summary.Month {
 	}
 	for i := range month.Days {
 		month.Days[i].Downtime *= perRequest
+		if month.Days[i].Downtime < dateError {
+			month.Days[i].Downtime = 0
+		}
 	}
 	for _, l := range m.causes {
 		if downtime := l.amount * perRequest; downtime > month.CauseDowntime {

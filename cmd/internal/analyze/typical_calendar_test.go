@@ -31,7 +31,11 @@ func TestCalendarIsComplete(t *testing.T) {
 			continue
 		}
 		for _, name := range summary.Choose(sys, nil) {
-			story, err := montecarlo.Tell(t.Context(), sys, montecarlo.Options{At: summary.YearLength, Targets: []string{name}})
+			opts := montecarlo.Options{At: summary.YearLength, Targets: []string{name}}
+			if !summary.HasUnrepaired(sys) {
+				opts.Horizon = opts.At
+			}
+			story, err := montecarlo.Tell(t.Context(), sys, opts)
 			if err != nil {
 				t.Errorf("%s, %s: %v", file, name, err)
 				continue

@@ -49,8 +49,13 @@ func (p *Program) AsExitError(err error) *exit.Error {
 	case errors.Is(err, analyze.ErrRare): // `--method rare` does not apply to the model
 		return exit.Undecided("Leave out --method to let nines choose one.", "Cannot simulate: %w.", err)
 	case analyze.IsLimit(err):
-		return exit.Undecided("Run `nines simulate`, which has no such limit. For a limit on size, raise --max-nodes or --max-states.",
-			"The solver cannot handle this model: %w.", err)
+		hint := "Run `nines simulate`, which has no such limit."
+		if errors.Is(err, analyze.ErrNodes) {
+			hint = "Raise --max-nodes, or run `nines simulate`, which has no such limit."
+		} else if errors.As(err, new(interface{ MaxStates() int })) {
+			hint = "Raise --max-states, or run `nines simulate`, which has no such limit."
+		}
+		return exit.Undecided(hint, "The solver cannot handle this model: %w.", err)
 	}
 	return exit.Undecided(exit.NoHint, "Cannot finish: %w.", err)
 }

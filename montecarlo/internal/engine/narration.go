@@ -70,18 +70,23 @@ func (log *EventLog) addEffect(x *Process, subject int32, e effect) {
 // An Interval is a span of time, in seconds since the start of a run.
 type Interval struct{ Begin, End float64 }
 
-// failing returns, for each target, the intervals in which more of its requests fail than at the start of the story.
+// failing returns, for each target, the intervals in which more of its requests fail than at its best moment.
 func (log *EventLog) failing() [][]Interval {
 	all := make([][]Interval, len(log.P.Sys.Targets))
-	usual := map[int32]float64{} // by target: the share that fails at the start
+	usual := slices.Repeat([]float64{1}, len(all)) // by target: the least share that fails
 	for _, l := range log.Lines {
 		for _, e := range l.Effects {
-			if _, known := usual[e.TargetIndex]; !known {
-				usual[e.TargetIndex] = e.before
-			}
+			usual[e.TargetIndex] = min(usual[e.TargetIndex], e.before, e.Failing)
+		}
+	}
+	for _, l := range log.Lines {
+		for _, e := range l.Effects {
 			times := &all[e.TargetIndex]
 			// The tolerance keeps rounding from counting as additional failures.
 			threshold := usual[e.TargetIndex] + model.UpTolerance
+			if *times == nil && e.before > threshold { // the story begins within an interval
+				*times = []Interval{{End: math.Inf(1)}}
+			}
 			switch {
 			case e.before <= threshold && e.Failing > threshold: // an interval begins
 				*times = append(*times, Interval{Begin: l.Time, End: math.Inf(1)})

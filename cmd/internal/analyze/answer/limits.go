@@ -177,6 +177,9 @@ func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, time.Until(end)/2)
 }
 
+// ErrNodes means that a decision diagram has reached the limit on its nodes.
+var ErrNodes = bdd.ErrNodes
+
 // IsLimit reports whether err says that the solver or the simulator stopped at a limit on its size, work or time.
 func IsLimit(err error) bool {
 	causes := []error{bdd.ErrNodes, markov.ErrSize, markov.ErrWork, analytic.ErrDeploys, context.DeadlineExceeded}

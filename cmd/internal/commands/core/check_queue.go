@@ -183,6 +183,7 @@ func (q *checkQueue) report(job *checkJob) error {
 		return job.err
 	}
 	job.result.Strict = q.f.strict
+	job.result.Systems = q.f.Systems
 	q.f.slo.label(&job.result)
 	q.checked = append(q.checked, job.result)
 	return nil

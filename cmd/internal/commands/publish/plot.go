@@ -37,6 +37,7 @@ func PlotCommand(p *cli.Program) *cobra.Command {
 		f.kind.Options = append(f.kind.Options, kind.Name)
 		kinds += fmt.Sprintf("\n  %-13s %s", kind.Name, kind.About)
 	}
+	f.kind.Options = append(f.kind.Options, "budget")
 	c := &cobra.Command{
 		Use:   "plot FILE...",
 		Short: "Draw a chart as SVG, PNG or PDF",
@@ -44,15 +45,15 @@ func PlotCommand(p *cli.Program) *cobra.Command {
 
 Choose the chart with --kind:` + kinds + `
 
-The default is the chart that shows a missed requirement. Otherwise it is budget
+The default is the chart that shows a missed requirement. Otherwise it is causes
 for one main service, nines for several services or scenarios, and reliability
 if components are never repaired. Most charts show the service that nines eval
-summarizes, unless you select another with --system.
+summarizes, unless you select another with --system. budget means causes.
 
 Curves over time end at --mission, and are simulated if they cannot be
 calculated. The band around a simulated curve is its 95 % confidence interval.
 
-The year is the median by downtime of up to 81 simulated years, or of --runs.
+The year is near the median downtime of up to 81 simulated years, or of --runs.
 nines simulate --story typical --mission 360d prints its timeline.
 
 With --size, the chart fills the picture and its text grows to match. If there
@@ -62,7 +63,7 @@ A PNG has two pixels for each unit of --size.
 Without -o, the chart goes to a new file such as shop-nines.svg, or to standard
 output if that is a pipe or a file.`,
 		Example: `  nines plot shop.nines -o shop.svg
-  nines plot shop.nines --kind budget --size 1280x720 -o slide.png
+  nines plot shop.nines --kind causes --size 1280x720 -o slide.png
   nines plot shop.nines --scenario all --theme dark -o scenarios.pdf
   nines plot old.nines new.nines --kind reliability --mission 90d -o both.svg`,
 		Args: cli.SomeModels,
@@ -109,6 +110,9 @@ func plot(p *cli.Program, files []string, f *plotFlags) error {
 		Window:     f.window.Seconds,
 		HasWindow:  f.hasWindow,
 		HasRuns:    f.hasRuns,
+	}
+	if opts.Kind == "budget" {
+		opts.Kind = "causes"
 	}
 	opts.Limits = f.Limits
 	opts.Seed = f.seed

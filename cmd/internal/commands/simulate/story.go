@@ -37,31 +37,35 @@ func JoinStoryValue(args []string) []string {
 const defaultStoryRuns = 1000
 
 // chosenRun simulates the run that --story names, or else the first one.
-func (s *simulation) chosenRun() (*model.Story, error) {
+func (s *simulation) chosenRun() (story *model.Story, isSteady bool, err error) {
 	opts := s.options(s.analyzer.System)
+	opts.Horizon = 0 // --horizon does not apply to a timeline
 	switch s.story.Value {
 	case storyTypical:
 		service, err := s.analyzer.OnlyLead(s.Ctx, "`--story typical`")
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
-		return s.analyzer.TypicalRun(s.Ctx, service, opts)
+		story, err = s.analyzer.TypicalRun(s.Ctx, service, opts)
+		return story, s.analyzer.HasSteadyState(service), err
 	case storyWorst:
 		opts.Runs = cmp.Or(opts.Runs, defaultStoryRuns)
 	default:
 		opts.Runs = 1
 	}
-	return s.analyzer.WorstRun(s.Ctx, opts)
+	story, err = s.analyzer.WorstRun(s.Ctx, opts)
+	return story, false, err
 }
 
 // writeTimeline writes the events of one run: as CSV to the file of --trace, and to the output if --story is set.
 func (s *simulation) writeTimeline() error {
-	story, err := s.chosenRun()
+	story, isSteady, err := s.chosenRun()
 	if err != nil {
 		return err
 	}
 	r := events.NewStory(s.analyzer.Name(), s.analyzer.System.Title, s.seed, story)
 	r.Typical = s.story.Value == storyTypical
+	r.Steady = isSteady
 	if s.trace != "" {
 		if err := s.PublishAll([]cli.Output{{Format: "csv", File: s.trace}}, r); err != nil {
 			return err

@@ -70,6 +70,13 @@ func Year(d Design, y *summary.Year, command string) *chart.Year {
 	g.Head = chartTitle(namesIn(d).Label(y.Target.Name), "a typical simulated year")
 	g.Finding = yearFinding(d, y, slo, missed, isProrated)
 	g.Below = yearsNote(y.Downtimes) + " A month has 30 days."
+	if y.IsFirst {
+		g.Head = chartTitle(namesIn(d).Label(y.Target.Name), "a typical simulated first year")
+		g.Caption = g.WithNote("Later years differ, because some failures are never repaired.")
+	}
+	if missed > 0 {
+		g.Caption = g.WithNote("A month's label names its largest cause.")
+	}
 	if slices.ContainsFunc(y.Months[:], func(m summary.Month) bool { return m.Errors > 0 }) {
 		g.Caption = g.WithNote("Random errors count in the availability, but color no day.")
 	}
@@ -166,7 +173,7 @@ func yearsNote(downtimes []float64) string {
 	if n == 1 {
 		return "This is one example, and no forecast."
 	}
-	note := fmt.Sprintf("This is one example, and no forecast: the median of %d simulated years.", n)
+	note := fmt.Sprintf("This is one example, and no forecast: near the median of %d simulated years.", n)
 	low, high := downtimes[n/tailShare], downtimes[n-1-n/tailShare]
 	withDowntime := len(lists.Filter(downtimes, func(seconds float64) bool { return seconds > 0 }))
 	subject := "Nine in ten"

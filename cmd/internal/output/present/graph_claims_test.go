@@ -148,7 +148,7 @@ func TestFootnoteListsEveryMiss(t *testing.T) {
 		text += "\nrequire " + missed[len(missed)-1]
 	}
 	p := newPlotted(t, text, "s")
-	p.contains(p.draw(budgetKind).(*chart.Table).Alert, missed...)
+	p.contains(p.draw(causesKind).(*chart.Table).Alert, missed...)
 	a := &analyze.Analyzer{Model: p.model, Options: p.opts.Options}
 	_, caption, err := Graph(t.Context(), a, GraphOptions{Down: []string{"a"}, NamesMisses: true})
 	if err != nil {

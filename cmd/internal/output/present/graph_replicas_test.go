@@ -81,7 +81,7 @@ func TestReplicasHaveNumbersInCharts(t *testing.T) {
 	g := newPlotted(t, `domain east { fails every 1y repair 1d }
 		domain west { fails every 30d repair 1d }
 		component cpu "Controller" { fails every 60d repair 1d }
-		service s { runs cpu x 2 in east, west }`, "s").draw(budgetKind).(*chart.Table)
+		service s { runs cpu x 2 in east, west }`, "s").draw(causesKind).(*chart.Table)
 	for _, want := range []string{"Controller 1", "Controller 2"} {
 		if !slices.ContainsFunc(g.Rows, func(r chart.Row) bool { return r.Name == want }) {
 			t.Errorf("want %q among %+v", want, g.Rows)

@@ -21,7 +21,7 @@ const (
 	ninesKind        = "nines"
 	reliabilityKind  = "reliability"
 	availabilityKind = "availability"
-	budgetKind       = "budget"
+	causesKind       = "causes"
 	firstOutageKind  = "first-outage"
 	importanceKind   = "importance"
 	downtimeKind     = "downtime"
@@ -43,7 +43,7 @@ var PlotKinds = []PlotKind{
 	{reliabilityKind, "probability of no outage, over time", (*plot).drawReliability},
 	{availabilityKind, "availability over time, starting with everything up", (*plot).drawAvailability},
 	{firstOutageKind, "distribution of the time to failure", (*plot).drawTimeToFailure},
-	{budgetKind, "causes of downtime, or of outages if those matter more", (*plot).drawCauses},
+	{causesKind, "causes of downtime, or of outages if those matter more", (*plot).drawCauses},
 	{importanceKind, "components ranked by an importance measure", (*plot).drawCauses},
 	{"ranges", "effect of uncertain inputs (params with a range)", (*plot).drawRanges},
 	{costKind, "monthly cost of each scenario, including downtime", (*plot).drawCost},
@@ -59,6 +59,12 @@ var topics = map[string][]model.Measure{
 	outagesKind:     {model.Recovered},
 	costKind:        {model.RunningCost, model.TotalCost},
 }
+
+// The error for a model without targets, and its hint.
+const (
+	noService  = "There is nothing to draw, because the model has no service or system."
+	addService = "Add a `service` to the model."
+)
 
 // DefaultRuns is a number of simulated runs that gives a smooth picture.
 const DefaultRuns = 2000
@@ -136,7 +142,7 @@ func drawPlot(ctx context.Context, models []*compiled.Model, names []string, opt
 // draw draws a chart of p.Kind. Whatever it shows, it first says which requirements are missed.
 func (p *plot) draw(ctx context.Context) (chart.Picture, error) {
 	mayEndDown := func(v *variant) bool { return v.FaultTree || summary.HasUnrepaired(v.System) }
-	if p.Kind == budgetKind && len(p.variants) > 1 && !slices.ContainsFunc(p.variants, mayEndDown) {
+	if p.Kind == causesKind && len(p.variants) > 1 && !slices.ContainsFunc(p.variants, mayEndDown) {
 		if err := p.evaluateAll(ctx); err != nil {
 			return nil, err
 		}
@@ -174,7 +180,7 @@ func (p *plot) leadWithDurability(ctx context.Context, picture chart.Picture) (c
 	_, isTable := picture.(*chart.Table)
 	_, isStacks := picture.(*chart.Stacks)
 	isFocused := func(v *variant) bool { return v.Focused != nil }
-	if !isTable && !isStacks || p.Kind != budgetKind && p.Kind != ninesKind || slices.ContainsFunc(p.variants, isFocused) {
+	if !isTable && !isStacks || p.Kind != causesKind && p.Kind != ninesKind || slices.ContainsFunc(p.variants, isFocused) {
 		return picture, nil
 	}
 	half, cancel := analyze.HalfTime(ctx)
@@ -309,6 +315,9 @@ func (p *plot) drawNines(ctx context.Context) (chart.Picture, error) {
 	}
 	if g, err := p.availabilityChart(ctx); g != nil || err != nil {
 		return g, err
+	}
+	if len(p.variants[0].System.Targets) == 0 {
+		return nil, failure.NoResult(addService, noService)
 	}
 	return nil, failure.NoValues("There is nothing to draw, because no availability could be calculated.")
 }

@@ -44,7 +44,7 @@ func (p *plot) prepareStories(ctx context.Context, kind string) error {
 	if kind == ninesKind {
 		return p.evaluateAll(ctx)
 	}
-	if kind == budgetKind {
+	if kind == causesKind {
 		a := p.variants[0].analysis
 		subjects, err := a.Subjects(ctx, nil)
 		if err == nil {
@@ -68,7 +68,7 @@ func (p *plot) usualKind() string {
 	case len(headline) > 0 && !slices.ContainsFunc(a.System.Targets, isRepaired):
 		return reliabilityKind
 	case len(headline) == 1 && len(p.variants) == 1:
-		return budgetKind
+		return causesKind
 	}
 	return ninesKind
 }
@@ -96,7 +96,7 @@ func (p *plot) showing(sys *model.System, q *model.Requirement) *plot {
 	case q.Measure == model.MTTF:
 		own.Kind = reliabilityKind
 	case summary.FocusOn(q).IsSet():
-		own.Kind = budgetKind
+		own.Kind = causesKind
 	case q.Measure == model.Recovered:
 		own.Kind = outagesKind
 	case q.Measure.Unit() == model.TotalCost.Unit():

@@ -57,7 +57,7 @@ func TestMissionHasNoLongRun(t *testing.T) {
 	if g := p.draw(costKind).(*chart.Table); slices.Contains(g.Columns, "nines") {
 		t.Errorf("the columns are %q", g.Columns)
 	}
-	p.contains(p.draw(budgetKind).(*chart.Table).Finding, "at a chance of", "% of failures)")
+	p.contains(p.draw(causesKind).(*chart.Table).Finding, "at a chance of", "% of failures)")
 }
 
 const pair = `component a, b { fails every 90d repair 1h  costs 10/mo }
@@ -136,7 +136,7 @@ func TestComparisonIsEven(t *testing.T) {
 	for _, set := range []map[string]string{{"wait": "10s"}, nil, {"delay": "20s"}} {
 		models = append(models, p.model.Compile(t.Context(), compiled.Variant{Set: set}))
 	}
-	p.opts.Kind = budgetKind
+	p.opts.Kind = causesKind
 	picture, err := Plot(t.Context(), models, []string{"hasty", "calm", "tight"}, p.opts)
 	if err != nil {
 		t.Fatal(err)

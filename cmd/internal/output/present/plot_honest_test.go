@@ -121,5 +121,5 @@ func TestBoxesOfFailover(t *testing.T) {
 	}
 	g, _ = p.diagram(t.Context(), DomainsView)
 	p.contains(fmt.Sprint(p.box(g.AsText, "cause site").Lines), "across failure domains", "top trigger: ")
-	p.contains(fmt.Sprint(p.draw(budgetKind).(*chart.Table).Rows), "Region failover (top trigger: ")
+	p.contains(fmt.Sprint(p.draw(causesKind).(*chart.Table).Rows), "Region failover (top trigger: ")
 }

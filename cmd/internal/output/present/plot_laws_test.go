@@ -225,7 +225,7 @@ func TestChartLaws(t *testing.T) {
 			}
 			c := formulaCheck{plotted: p}
 			p.checkComparison(c.picture(ninesKind, scenarios...).(*chart.Stacks), downtimes)
-			p.checkComparison(c.picture(budgetKind, scenarios...).(*chart.Stacks), downtimes)
+			p.checkComparison(c.picture(causesKind, scenarios...).(*chart.Stacks), downtimes)
 			importance := c.plot(importanceKind, scenarios...)
 
 			c.opts.Targets = nil

@@ -56,6 +56,9 @@ func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture
 			v.Simulation = &plots.Simulation{Seed: p.Seed, Runs: runs, Confidence: plotConfidence}
 		}
 	}
+	if curves == nil {
+		return nil, failure.Invalid(addService, noService)
+	}
 	// Variants settle at different times. Their availabilities are compared up to the latest.
 	end := 0.0
 	for _, c := range curves {

@@ -2,14 +2,13 @@ package present
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"strconv"
-	"strings"
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/plots"
+	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -36,7 +35,7 @@ func (p *plot) drawYear(ctx context.Context) (chart.Picture, error) {
 	return yearChart(ctx, p.variants[0].analysis, service, runs)
 }
 
-// yearChart draws the median of some simulated years of a service. If runs is 0, the analysis chooses their number.
+// yearChart draws a typical one of some simulated years of a service. If runs is 0, the analysis chooses their number.
 func yearChart(ctx context.Context, a *analyze.Analyzer, service string, runs int) (chart.Picture, error) {
 	if err := needsRepairTimes(a.System, service); err != nil {
 		return nil, err
@@ -64,17 +63,13 @@ func yearChart(ctx context.Context, a *analyze.Analyzer, service string, runs in
 
 // storyCommand returns the command that prints the timeline of the year in yearChart.
 func storyCommand(a *analyze.Analyzer, service string, runs int) string {
-	words := []string{"nines", "simulate"}
+	in := report.NewInput(a.Name(), a.Variant.Scenario, a.Variant.Set, a.System)
+	in.GivenMission = summary.YearLength
+	head := "simulate"
 	for _, path := range a.Paths {
-		words = append(words, summary.ShellFile(path))
+		head += " " + summary.ShellFile(path)
 	}
-	words = append(words, "--story", "typical", "--mission", quantity.Literal(summary.YearLength))
-	if a.Variant.Scenario != "" {
-		words = append(words, "--scenario", model.ShellWord(a.Variant.Scenario))
-	}
-	for _, name := range slices.Sorted(maps.Keys(a.Variant.Set)) {
-		words = append(words, "--set", model.ShellWord(name+"="+a.Variant.Set[name]))
-	}
+	var words []string
 	// The lead can depend on the mission, so name the service unless there is no other.
 	if a.Targets != nil || len(a.Services()) > 1 {
 		words = append(words, "--system", model.ShellWord(service))
@@ -85,5 +80,5 @@ func storyCommand(a *analyze.Analyzer, service string, runs int) string {
 	if a.Seed != 1 {
 		words = append(words, "--seed", strconv.FormatUint(a.Seed, 10))
 	}
-	return strings.Join(words, " ")
+	return in.Suggest(head+" --story typical", words...)
 }

@@ -28,6 +28,8 @@ func newReport(command string, m *compiled.Model) report.Report {
 func newReportOn(command string, m *compiled.Model, sys *model.System) report.Report {
 	r := report.New(command, report.NewInput(m.Name(), m.Variant.Scenario, m.Variant.Set, sys), sys)
 	r.FaultTree = m.FaultTree
+	r.GivenMission = m.Variant.Mission
+	r.UsesFiles = len(m.Texts) > 1
 	return r
 }
 
@@ -174,6 +176,12 @@ func setExplanations(r *explained.Explained, e *analyze.Explained, seed uint64) 
 func Improved(a *analyze.Analyzer, improved *analyze.Improved) *plans.Improved {
 	r := &plans.Improved{Report: newReport("improve", a.Model), Plans: improved.Plans, Further: improved.Further}
 	r.Whole = improved.Whole
+	if r.UsesFiles {
+		r.CanSave = func(edits []model.Edit) bool {
+			_, err := improved.ChangedModel(edits, a.Name(), false /* isStream */)
+			return err == nil
+		}
+	}
 	r.Selected = len(a.Targets) > 0
 	r.Diagnostics = slices.Concat(a.Diagnostics, improved.Notes)
 	return r

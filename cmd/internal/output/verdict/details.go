@@ -43,11 +43,33 @@ func (w *Writer) Details() []string {
 	if decidedByValue && quantity.Finite(w.Value.Value) && (w.Status == model.Fail || hasUnstatedShare && w.Value.Value < 1) {
 		lines = append(lines, w.shortfall())
 	}
+	if names := w.Unrepaired(); names != nil {
+		lines = append(lines, summary.PermanentFailure(names))
+	}
 	lines = append(lines, w.Remarks...)
 	if w.Status == model.Fail && w.Remedy == nil && w.NoRemedy != "" && !summary.SuggestsSpare(w.System, w.Verdict) {
 		lines = append(lines, "no single fix, because "+w.NoRemedy)
 	}
 	return lines
+}
+
+// Unrepaired returns the components that are never repaired, if an SLO is missed because its service ends up down.
+func (w *Writer) Unrepaired() []string {
+	if w.Status != model.Fail || w.Value == nil || !summary.IsSLO(w.System, w.Requirement) {
+		return nil
+	}
+	bounds := w.Value.Bounds()
+	endsDown := bounds.Low == 0
+	switch w.Value.Measure {
+	case model.Unavailability:
+		endsDown = quantity.Same(bounds.High, 1)
+	case model.Downtime:
+		endsDown = quantity.Same(bounds.High, w.Service.Year())
+	}
+	if !endsDown {
+		return nil
+	}
+	return summary.FactsOf(w.System, *w.Service).Unrepaired
 }
 
 // A conversion calculates an amount to print from a value x, such as the yearly downtime from an availability. If x is

@@ -39,7 +39,7 @@ var hints = map[string]string{
 	"N222": "Simulate more runs, for example with `nines simulate --runs 100000`.",
 	"N223": "Simulate for longer, for example with `nines simulate --time 1m`.",
 
-	model.NoAnswerCode:   "Estimate it with `nines simulate`, or raise `--timeout`, `--max-nodes` or `--max-states`.",
+	model.NoAnswerCode:   simulateHint,
 	model.EstimateCode:   verifyHint,
 	model.SimplifiedCode: verifyHint,
 }

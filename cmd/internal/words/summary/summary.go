@@ -213,10 +213,15 @@ func (b *builder) describeSurvival() {
 	b.addLine("Downtime", noYearlyDowntime(*b.service))
 }
 
+// PermanentFailure returns a clause which says that the named components are never repaired.
+func PermanentFailure(names []string) string {
+	return "without a `repair` time, a failure of " + model.JoinNames(names) + " is permanent"
+}
+
 // noYearlyDowntime says why a service with components that are never repaired has no downtime per year.
 func noYearlyDowntime(s Service) string {
 	if s.Repaired {
-		return "no yearly value: without a `repair` time, a failure of " + model.JoinNames(s.Unrepaired) + " is permanent"
+		return "no yearly value: " + PermanentFailure(s.Unrepaired)
 	}
 	return "no yearly value, because nothing is repaired"
 }

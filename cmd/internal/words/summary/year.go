@@ -9,13 +9,14 @@ const (
 	YearLength = YearMonths * UsualWindow // seconds
 )
 
-// A Year is the median of several simulated years of a service. Its downtimes are in seconds, and are weighted by the
+// A Year is a typical one of several simulated years of a service. Its downtimes are in seconds, and are weighted by the
 // share of the requests that fail.
 type Year struct {
 	Target    model.Target
 	Downtime  float64
 	Months    [YearMonths]Month
 	Downtimes []float64 // of all simulated years, in ascending order
+	IsFirst   bool      // the system starts new, because it has no steady state
 }
 
 // A Month is one window of a Year.

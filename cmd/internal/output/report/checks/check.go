@@ -28,7 +28,8 @@ type Check struct {
 
 	Example string `json:"example_requirement,omitempty"` // if the model has no requirement, one that it could have
 
-	Sure bool `json:"-"` // --sure decides the verdicts, from the ranges of the params
+	Sure    bool     `json:"-"` // --sure decides the verdicts, from the ranges of the params
+	Systems []string `json:"-"` // the values of --system
 }
 
 // SetVerdicts records the verdicts on the requirements, and adds to each undecided one a sentence on how to decide it.
@@ -42,9 +43,22 @@ func (c *Check) SetVerdicts(verdicts []model.Verdict) {
 	for i := range c.Requirements {
 		if r := &c.Requirements[i]; r.Status == model.Undecided {
 			r.Help = c.undecidedHelp(&verdicts[i])
-			r.Details = append(r.Details, r.Help)
+			if !c.reasonHasAdvice(&verdicts[i]) {
+				r.Details = append(r.Details, r.Help)
+			}
 		}
 	}
+}
+
+// reasonHasAdvice reports whether the reason for v is the solver's own remark on missing repair times, which ends in advice.
+func (c *Check) reasonHasAdvice(v *model.Verdict) bool {
+	res := c.ResultOf(c.System.Targets[v.Requirement.Target].Name)
+	if res == nil || v.Requirement.Measure != model.MTTF {
+		return false
+	}
+	lacksRepairTime := func(a model.Absence) bool { return a.Reason == model.SomeNoRepairTime }
+	remark := res.Measures[model.Reliability].Note
+	return remark != "" && remark == v.Reason && slices.ContainsFunc(res.ToModel().Absent, lacksRepairTime)
 }
 
 // undecidedHelp returns a sentence that tells the user how to get a verdict on an undecided requirement. The advice

@@ -223,7 +223,7 @@ func (c *Checks) Text(style layout.Style) string {
 		layout.NextStep(step).WriteText(&b, style)
 	}
 	if i := slices.IndexFunc(c.Reports, Check.needsPlan); i >= 0 {
-		layout.NextCommand(c.Reports[i].MeetAllCommand("")).WriteText(&b, style)
+		c.Reports[i].NextPlan(c.Reports[i].Systems).WriteText(&b, style)
 	}
 	b.WriteString("\n")
 	style.WriteParagraph(&b, "", c.summary(), style.SymbolColor(layout.StatusSymbol(c.status()), t.AtRisk > 0))
@@ -261,7 +261,7 @@ func (c *Checks) Markdown() string {
 			fmt.Fprintf(&b, "\n%s\n", layout.EscapeMarkdown(text))
 		}
 		if m.needsPlan() {
-			layout.NextCommand(m.MeetAllCommand("")).WriteMarkdown(&b)
+			m.NextPlan(m.Systems).WriteMarkdown(&b)
 		}
 		layout.Notes(m.WithPlaces(m.verdictNotes())).WriteMarkdown(&b)
 	}

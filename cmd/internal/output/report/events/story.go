@@ -23,7 +23,8 @@ type (
 		Seed       uint64      `json:"seed"`                     // the random seed
 		Run        int         `json:"run" schema:"number"`      // the number of the run that is shown, counting from 1
 		Runs       int         `json:"runs" schema:"number"`     // the number of runs that were simulated; the one shown is the worst of them, unless it is typical
-		Typical    bool        `json:"typical,omitempty"`        // true if the run has the median downtime
+		Typical    bool        `json:"typical,omitempty"`        // true if the run is near the median downtime
+		Steady     bool        `json:"steady_state,omitempty"`   // true if the run starts in the steady state; otherwise every component starts as new
 		Length     float64     `json:"length" schema:"positive"` // the simulated time that the run covers, in seconds
 		Results    []storySum  `json:"results"`                  // the totals of the run for each service or system
 		Happenings []happening `json:"happenings"`               // the events of the run, in order of time
@@ -41,7 +42,7 @@ type (
 	}
 	// A happening is one event of the run, such as a failure or a repair.
 	happening struct {
-		Time     float64  `json:"time" schema:"amount"` // the time since the start of the run, in seconds; every component starts as new
+		Time     float64  `json:"time" schema:"amount"` // the time since the start of the run, in seconds
 		Name     string   `json:"name"`                 // the name of the component, group or service that the event happened to
 		Cause    string   `json:"cause" schema:"cause"` // the kind of cause
 		What     string   `json:"what"`                 // the event, in words
@@ -115,13 +116,17 @@ func newEffect(e model.Effect) effect {
 
 // headerPhrases returns the phrases of the header: the file, the length of the run, which run it is, and the seed.
 func (r *Story) headerPhrases() []string {
-	words := []string{report.FileName(r.File), quantity.Period(r.Length) + " from a fresh start"}
+	start := " from a fresh start"
+	if r.Steady {
+		start = " of the steady state"
+	}
+	words := []string{report.FileName(r.File), quantity.Period(r.Length) + start}
 	if r.Runs > 1 {
-		rank := "worst"
+		rank := "the worst"
 		if r.Typical {
-			rank = "median"
+			rank = "near the median"
 		}
-		words = append(words, fmt.Sprintf("run %d, the %s of %d", r.Run, rank, r.Runs))
+		words = append(words, fmt.Sprintf("run %d, %s of %d", r.Run, rank, r.Runs))
 	}
 	return append(words, fmt.Sprintf("seed %d", r.Seed))
 }
@@ -129,7 +134,7 @@ func (r *Story) headerPhrases() []string {
 // logTime formats the time since the start of a run like a log entry, as in "12 d 03:04:05".
 func logTime(seconds float64) string {
 	const day = 86400
-	const clockError = 1e-6 // which must not turn 20:00:00 into 19:59:59
+	const clockError = 1e-3 // which must not turn 20:00:00 into 19:59:59
 	seconds += clockError
 	days := math.Floor(seconds / day)
 	inDay := int(math.Mod(seconds, day)) // seconds since the start of the day

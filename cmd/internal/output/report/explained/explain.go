@@ -263,11 +263,10 @@ func (r *Explained) next() layout.Block {
 	if r.Story.Missed() == nil || !r.IsEditable {
 		return layout.NextStep(r.nextStep())
 	}
-	var flags []string
-	for i := 0; r.Selected && i < len(r.Chosen); i++ {
-		flags = append(flags, "--system", model.ShellWord(r.Chosen[i]))
+	if r.Selected {
+		return r.NextPlan(r.Chosen)
 	}
-	return layout.NextCommand(r.MeetAllCommand("", flags...))
+	return r.NextPlan(nil)
 }
 
 // nextStep suggests the first that applies of `nines improve`, --importance and `nines eval --all`.
@@ -290,7 +289,7 @@ func (r *Explained) nextStep() string {
 	if ranked && len(r.Columns) == 0 {
 		return "--importance criticality ranks every component."
 	}
-	return "nines eval --all shows every result for this model."
+	return r.Suggest("eval --all") + " shows every result for this model."
 }
 
 // improveSuggestion returns a sentence that suggests `nines improve` for the service, or "" if that would not help.
@@ -301,7 +300,7 @@ func (v TargetView) improveSuggestion() string {
 	if !hasYearlyDowntime || !editable {
 		return ""
 	}
-	command := "nines improve"
+	command := v.SuggestImprove("")
 	purpose := " combines fixes to reach a target."
 	// Name the service if the user did, or if there are several and no missed SLO points to one of them.
 	missesSLO := v.Story.UnmetSLO() != ""

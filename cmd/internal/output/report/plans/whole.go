@@ -206,14 +206,22 @@ func (r *Improved) wholeValues() (shown []summary.Shown) {
 // nextAfterWhole suggests what to do after a plan for all requirements. The block is empty if nothing is left to do.
 func (r *Improved) nextAfterWhole() layout.Block {
 	p := r.Whole
+	for i := range p.After {
+		if names := verdict.NewWriter(&p.After[i], p.System).Unrepaired(); names != nil {
+			return layout.NextStep("add a `repair` time to " + safe.Text(model.JoinNames(names)) + ". Without one, a failure is permanent.")
+		}
+	}
 	switch _, kept := p.Blocking(); {
 	case kept != nil:
 		return layout.NextStep("remove " + safe.Text(model.JoinNames(kept)) + " from --keep, or relax a requirement.")
 	case !p.IsFound():
 		return layout.NextStep("relax a requirement, or add your own change as a `scenario`.")
-	case p.EditsUsedFile:
-		return layout.NextStep("make the changes at the places shown, and run nines check.")
+	case r.CanSave != nil && p.Changes != nil && !r.CanSave(p.Edits()):
+		return layout.NextStep(r.changeByHand())
 	case r.Written == "" && p.Changes != nil && r.SavingCommand != "":
+		if r.UsesFiles {
+			return layout.NextCommand(r.SavingCommand + r.WriteFlag(""))
+		}
 		return layout.NextCommand(r.SavingCommand)
 	}
 	return layout.Block{}

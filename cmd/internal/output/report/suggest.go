@@ -1,0 +1,73 @@
+package report
+
+import (
+	"path/filepath"
+	"strings"
+
+	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// This file builds the commands that an output suggests, so that they apply to the same version of the model.
+
+// Suggest returns a command that begins with "nines" and head, and has the scenario, the params and the mission of in.
+// head and the further flags must be quoted for a shell.
+func (in Input) Suggest(head string, flags ...string) string {
+	words := []string{"nines", head}
+	if in.GivenMission > 0 {
+		words = append(words, "--mission", quantity.Literal(in.GivenMission))
+	}
+	if in.Scenario != "" {
+		words = append(words, "--scenario", model.ShellWord(in.Scenario))
+	}
+	for _, s := range in.Set {
+		words = append(words, "--set", model.ShellWord(s.Name+"="+s.Value))
+	}
+	return safe.Text(strings.Join(append(words, flags...), " "))
+}
+
+// SuggestImprove is like Suggest for `nines improve`. That has no --mission, so words about the mission may come first.
+func (in Input) SuggestImprove(head string, flags ...string) string {
+	lead := ""
+	if in.GivenMission > 0 {
+		lead = "once you write `mission " + quantity.Literal(in.GivenMission) + "` in the model, "
+		in.GivenMission = 0
+	}
+	return lead + in.Suggest(strings.TrimSpace("improve "+head), flags...)
+}
+
+// MeetAllCommand returns the command that plans for all requirements. It ends in WriteFlag(saved) if any plan can be saved.
+func (in Input) MeetAllCommand(saved string, flags ...string) string {
+	command := in.SuggestImprove(summary.ShellFile(in.File)+" --meet-all", flags...)
+	if in.UsesFiles || in.GivenMission > 0 {
+		return command
+	}
+	return command + in.WriteFlag(saved)
+}
+
+// WriteFlag returns the end of a command that saves a plan as a file, or beside the model if that is "".
+func (in Input) WriteFlag(saved string) string {
+	if saved == "" {
+		saved = filepath.Join(filepath.Dir(in.File), "better.nines")
+		if filepath.Base(in.File) == filepath.Base(saved) {
+			saved = filepath.Join(filepath.Dir(in.File), "better-2.nines")
+		}
+	}
+	return " --write " + safe.Text(summary.ShellFile(saved))
+}
+
+// NextPlan suggests a plan for the requirements of some services, or of all if that is nil.
+func (in Input) NextPlan(services []string) layout.Block {
+	var flags []string
+	for _, name := range services {
+		flags = append(flags, "--system", model.ShellWord(name))
+	}
+	command := in.MeetAllCommand("", flags...)
+	if in.GivenMission > 0 {
+		return layout.NextStep(command + " finds a plan.")
+	}
+	return layout.NextCommand(command)
+}
