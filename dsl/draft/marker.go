@@ -55,7 +55,9 @@ func (m marker) suffixComment(text string) string { return "# " + text + " " + m
 // leadingMarker returns the marker at the start of a comment, or the zero marker if there is none. It also recognizes
 // generated comments from releases without markers, and returns the equivalent marker.
 func leadingMarker(comment string) marker {
-	if m := markers.Leading(comment); m.Tag != "" {
+	m := markers.Leading(comment)
+	hasValue := m.Value != "" && !strings.Contains(m.Value, "[") && strings.HasPrefix(comment, "# ["+m.Tag+": "+m.Value+"]")
+	if hasValue || m.Tag != "" && strings.HasPrefix(comment, "# ["+m.Tag+"]") { // Any other form is the user's own.
 		return marker{tag: m.Tag, value: m.Value}
 	}
 	return legacyLeadingMarker(comment)

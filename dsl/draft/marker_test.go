@@ -6,7 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"nines/dsl"
 	"nines/dsl/draft"
+	"nines/model"
 	"nines/model/encoding/topology"
 )
 
@@ -43,5 +45,25 @@ func TestNotModeled(t *testing.T) {
 		"then delete the comments on lines 2, 3 and 6."
 	if len(notes) != 1 || notes[0].Summary != summary || notes[0].Help != help {
 		t.Errorf("got %+v", notes)
+	}
+}
+
+// TestOwnComments checks that a comment which only resembles a marker is no question.
+func TestOwnComments(t *testing.T) {
+	original := string(draft.New(decodeServices(t, webWithAddress+uncalledPostgres)))
+	want := draft.Unknown("m", []byte(original))
+	for _, comment := range []string{"# [assumed:no attack]", "# [assumed: zone[1] is enough]", "# [assumed: one"} {
+		if got := draft.Unknown("m", []byte(original+comment+"\n")); !slices.Equal(got, want) {
+			t.Errorf("%s: got notes %v, want %v", comment, got, want)
+		}
+	}
+}
+
+// TestCommentBeforeSLA checks that a param still comes from an SLA if the user's comment precedes its marker.
+func TestCommentBeforeSLA(t *testing.T) {
+	text := strings.Replace(string(draft.New(decodeServices(t, webWithHiddenAddress))), "# [sla]", "# to do # [sla]", 1)
+	sys, _ := dsl.Load("", []byte(text), dsl.Options{})
+	if !slices.ContainsFunc(sys.Parts, func(p model.Part) bool { return p.StandIn != model.StandIn{} }) {
+		t.Errorf("no component has an SLA in\n%s", text)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"math"
 	"math/big"
+	"slices"
+	"strings"
 
 	"nines/dsl/internal/markers"
 	"nines/dsl/internal/symbols"
@@ -25,8 +27,9 @@ func (b *Builder) standInOf(availability syntax.Quantity) model.StandIn {
 	}
 	p := sym.Param
 	rest, _, _ := bytes.Cut(sym.Space.File().Source.Text[p.Bounds.EndPos.Offset:], []byte("\n"))
-	comment := string(rest[max(0, bytes.IndexByte(rest, '#')):])
-	if markers.Leading(comment).Tag != markers.SLA || markers.Has(comment, markers.Measured) {
+	comment := string(rest)
+	isSLA := func(m markers.Marker) bool { return m.Tag == markers.SLA && strings.HasSuffix(m.Before, "# ") }
+	if !slices.ContainsFunc(markers.All(comment), isSLA) || markers.Has(comment, markers.Measured) {
 		return model.StandIn{}
 	}
 	down := func(up units.Quantity) float64 {
