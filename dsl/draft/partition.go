@@ -91,7 +91,12 @@ func wholeCluster(s topology.Service, controllers *topology.Service) topology.Se
 	case spare < replicas-needed:
 		s.StaysDown = controllers.StaysDown
 		s.Restart = controllers.Restart
-	case spare == 0 && voters == controllers.Instances: // Neither group survives a failure, and they share no member.
+	case spare == replicas-needed && controllers.StaysDown && !s.StaysDown: // The controllers are down for longer.
+		s.StaysDown = true
+		s.Restart = controllers.Restart
+		needed, replicas = voters-spare, voters
+	case spare == 0 && voters == controllers.Instances && s.StaysDown == controllers.StaysDown:
+		// Neither group survives a failure, and they share no member.
 		needed, replicas = needed+voters, replicas+voters
 	case spare == replicas-needed && voters > replicas: // The larger group fails more often.
 		needed, replicas = voters-spare, voters

@@ -2,6 +2,7 @@ package draft_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"nines/dsl/draft"
@@ -73,4 +74,19 @@ func TestLoneBrokerGainsController(t *testing.T) {
 	text, changes := draft.Update(text, decodeServices(t, kafkaServices(broker, controller)))
 	checkModel(t, text, changes, []string{"runs 2 of container x 2"})
 	unavailabilities(t, text)
+}
+
+// TestWholeClusterWithoutRestart checks that the only member without a restart policy counts once, whichever role it has.
+func TestWholeClusterWithoutRestart(t *testing.T) {
+	services := func(roles ...string) string {
+		return strings.Replace(kafkaServices(roles...), "restart: always,", "", 1)
+	}
+	original := draft.New(decodeServices(t, services(combined)))
+	want := unavailabilities(t, original)["kafka1"]
+	for _, roles := range [][]string{{controller, broker}, {broker, controller}} {
+		text, _ := draft.Update(original, decodeServices(t, services(roles...)))
+		if got := unavailabilities(t, text)["kafka1"]; got == 0 || got < want || got > 1.1*want {
+			t.Errorf("%q: got %g, want about %g", roles, got, want)
+		}
+	}
 }
