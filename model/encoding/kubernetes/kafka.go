@@ -131,6 +131,22 @@ func (d *decoder) kafkaRole(w *workload) (server kraft.Server) {
 	return server
 }
 
+// withBrokers adds to dedicated controllers the workloads that share their Services, so that the controllers do not take
+// the name of the brokers.
+func (d *decoder) withBrokers(workloads []*workload, services []string) []*workload {
+	if !d.kafkaRole(workloads[0]).IsDedicated() {
+		return workloads
+	}
+	for _, name := range services {
+		for _, s := range d.services[name] {
+			if slices.Contains(s.workloads, workloads[0]) {
+				workloads = slices.Concat(workloads, s.workloads)
+			}
+		}
+	}
+	return workloads
+}
+
 // connectControllers makes the brokers of Kafka need their dedicated controllers. Brokers that have no address of a
 // controller get the only ones in their namespace.
 func (d *decoder) connectControllers() {

@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"cmp"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -47,7 +48,11 @@ func (d *decoder) withoutOmitted(documents []*yaml.Node, files []topology.File) 
 			isListed[identityOf(n)] = tryGet(n, "items") == nil
 		}
 	}
-	isAddition := func(n *yaml.Node) bool { return !isListed[identityOf(n)] && minimumFields[n.Get("kind").Text()] == "" }
+	isAddition := func(n *yaml.Node) bool {
+		target := tryGet(n, "spec", "scaleTargetRef")
+		scaled := [3]string{cmp.Or(tryGet(target, "kind").Text(), "Deployment"), identityOf(n)[1], tryGet(target, "name").Text()}
+		return !isListed[identityOf(n)] && !isListed[scaled]
+	}
 	isDropped := map[string]bool{}
 	for _, f := range files {
 		path := filepath.Clean(f.Name)

@@ -63,6 +63,11 @@ func TestMembersWithoutData(t *testing.T) {
 		{"separate replicas", client + redis(1) + guards(3) + replica, "web1>main main3 guard3>main copy1>main"},
 		{"one sentinel", client + redis(3) + guards(1), "web1>guard>main main1 guard1>main ?"},
 		{"a client that bypasses them", web("main:6379") + redis(3) + guards(3), "web1>main main1 guard3>main ?"},
+		{"a client with both addresses", web("guard:26379'}, {name: SESSION_URL, value: 'redis://main:6379") + redis(3) + guards(3),
+			"web1>main main1 guard3>main"},
+		{"controllers behind the Service of the brokers",
+			strings.Replace(kafka("controller"), "labels: {app: controller", "labels: {app: broker", 1) + kafka("broker"),
+			"controller3 broker3>controller"},
 		{"no client", redis(3) + guards(3), "main1 guard3>main ?"},
 		{"no named store", client + redis(3) + unnamed, "web1>guard main1 guard3 ?"},
 		{"one Service", web("main:6379") + redis(3) + strings.Replace(unnamed, "labels: {app: guard", "labels: {app: main", 1),
@@ -92,6 +97,7 @@ func TestOmittedFiles(t *testing.T) {
 		{file: "app/extra.yaml", text: servedPods("web", 3, "image: web"), want: "web1 ?"},
 		{file: "app/more/extra.yaml", text: scaler, want: "web1 ?"},
 		{file: "app/extra.yaml", text: scaler, isNamed: true, want: "web3 ?"},
+		{file: "app/extra.yaml", text: strings.ReplaceAll(scaler, "web", "unlisted"), want: "web1 ? ?"}, // read, so it lacks a target
 		{file: "application/extra.yaml", text: scaler, want: "web3"},
 	} {
 		got := sketch(t,

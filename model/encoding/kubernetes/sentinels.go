@@ -105,12 +105,12 @@ func (d *decoder) settingsText(p *pool) string {
 	return strings.Join(settings, "\n")
 }
 
-// failOver gives the first of the members the pods of all, if its sentinels can promote them and all its clients ask these.
+// failOver gives the first of the members the pods of all, if its sentinels can promote them and no client bypasses these.
 func (d *decoder) failOver(members, sentinels []*pool) {
 	store := members[0]
 	bypasses := func(p *pool) bool {
 		isClient := p.calls(store) && p.watched == nil && !slices.Contains(members, p)
-		return isClient && !slices.ContainsFunc(sentinels, p.calls)
+		return isClient && (p.Calls[p.callIndex[store.Name]].Doubt == noDoubt || !slices.ContainsFunc(sentinels, p.calls))
 	}
 	if store.workloads == nil || podsIn(members) < 2 || d.sharesDisk(store) || slices.ContainsFunc(d.pools, bypasses) {
 		return
@@ -140,6 +140,7 @@ func (d *decoder) callWatchedStores(p *pool, sentinels []*pool) {
 	for _, s := range called {
 		call := p.Calls[p.callIndex[s.Name]]
 		call.Group = ""
+		call.Evidence = "through other services"
 		if podsIn(called) > 1 || p.IsStore() {
 			p.removeCall(s)
 		}

@@ -253,7 +253,7 @@ const assumedNodes = 3
 // [topology.Spread] among the workloads. It is stateful if any workload is a StatefulSet or has a disk. It is left out
 // of the model only if all the workloads are.
 func (d *decoder) addPool(workloads []*workload, services []string) {
-	name := poolName(workloads, services)
+	name := poolName(d.withBrokers(workloads, services), services)
 	fileOrder := workloads[0].index
 	slices.SortStableFunc(workloads, byRole)
 	first := workloads[0]
