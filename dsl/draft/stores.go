@@ -177,8 +177,11 @@ func (u *update) guessComment(caller, store string) *syntax.Comment {
 
 // reliesOn reports whether caller has a dependency on store that is neither soft nor marked as a guess.
 func (u *update) reliesOn(caller, store string) bool {
-	isSoft := syntax.Has[*syntax.Uses](u.clausesNaming(caller, store))
-	return u.hasDependency(u.find(caller), store) && !isSoft && u.guessComment(caller, store) == nil
+	return u.hasHardDependency(caller, store) && !u.isUnconfirmed(caller, store) && u.guessComment(caller, store) == nil
+}
+
+func (u *update) hasHardDependency(caller, callee string) bool {
+	return u.hasDependency(u.find(caller), callee) && !syntax.Has[*syntax.Uses](u.clausesNaming(caller, callee))
 }
 
 // askAboutHiddenStore asks whether a service needs the store that withHiddenStores gave it. All callers of a store share

@@ -200,3 +200,11 @@ func TestAdviceKeepsTheFailover(t *testing.T) {
 		t.Errorf("a slow detection is missing, or the param that scripts may set:\n%s", updated)
 	}
 }
+
+// TestRewordedGuess checks that an open guess gets no second question, although the record lacks its key as in release 1.5.
+func TestRewordedGuess(t *testing.T) {
+	original := string(draft.New(decodeServices(t, webWithAddress+uncalledPostgres)))
+	original = strings.Replace(original, "needs pg", "needs pg  # [unconfirmed] other words", 1)
+	text, changes := draft.Update([]byte(original), decodeServices(t, webWithHiddenAddress+uncalledPostgres))
+	checkModel(t, text, changes, []string{"needs pg", "!still needs"})
+}

@@ -326,7 +326,11 @@ func (u *update) updateService(s *topology.Service) {
 	for _, c := range u.declaredCalls(s) {
 		to := u.nameOf(c.To)
 		recorded := was != nil && slices.Contains(was.calls, to)
-		if !recorded && !u.hasDependency(b, to) {
+		switch {
+		case recorded || u.hasDependency(b, to):
+		case u.bypassesEdit(name, c):
+			u.report("%s reaches %s through a dependency that you have edited. Add a direct one if requests need it.", name, to)
+		default:
 			calls = append(calls, c)
 		}
 	}
