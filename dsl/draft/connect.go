@@ -152,12 +152,17 @@ func (u *update) handleRemoved() {
 		return // a call that is missing from traces may still exist
 	}
 	calleesNow := map[string]map[string]bool{} // by caller
+	withheld := map[string][]string{}          // by caller: the callees that it reaches through an edited dependency
 	for _, s := range u.topology.Services {
+		caller := u.nameOf(s.Name)
 		callees := map[string]bool{}
 		for _, c := range s.Calls {
 			callees[u.nameOf(c.To)] = true
+			if u.bypassesEdit(caller, &c) {
+				withheld[caller] = append(withheld[caller], u.nameOf(c.To))
+			}
 		}
-		calleesNow[u.nameOf(s.Name)] = callees
+		calleesNow[caller] = callees
 	}
 	for _, recorded := range u.record.order { // the services as the last import saw them
 		caller := recorded.name
@@ -177,7 +182,8 @@ func (u *update) handleRemoved() {
 			inOtherImport := u.otherCalls[callPair{caller: caller, callee: callee}]
 			stillCalled := calleesNow[caller][callee] || inOtherImport
 			inModel := b.words[callee] // the caller's declaration mentions the callee
-			if stillCalled || !inModel {
+			replacesCall := slices.ContainsFunc(withheld[caller], func(to string) bool { return calleesNow[callee][to] })
+			if stillCalled || !inModel || replacesCall {
 				continue
 			}
 			if removed := u.removeCall(b, callee); removed {

@@ -34,9 +34,10 @@ func TestSentinelsKeepEdits(t *testing.T) {
 	}
 	original := string(draft.New(decode("")))
 	top := decode("{name: REDIS_MASTER_HOST, value: main}")
-	const added = "Added `needs main` to web"
-	for edit, want := range map[string]string{"needs guard": added, "optional guard": "!" + added, "needs guard hits 5%": "!" + added} {
+	text, changes := draft.Update([]byte(original), top)
+	checkModel(t, text, changes, []string{"Added `needs main` to web"})
+	for _, edit := range []string{"optional guard", "needs guard hits 5%"} {
 		text, changes := draft.Update([]byte(strings.Replace(original, "needs guard", edit, 1)), top)
-		checkModel(t, text, changes, []string{want})
+		checkModel(t, text, changes, []string{edit, "!`needs main` to web", "!no longer calls"})
 	}
 }
