@@ -70,10 +70,7 @@ func (a *Analyzer) describeFix(rater *answer.Rater, fix *model.Improvement, all 
 	}
 	fix.Names = namesChangedBy(rater, *fix)
 	fix.AddsSpare = fix.AddsSpare || summary.AddsSpare(rater.System, *fix)
-	fix.Joins = joinedStandby(rater, *fix)
-	if fix.Change == model.HalfDetect && changesOnlyTests(rater.System, rater.Load(fix.Edits)) {
-		fix.Subject.How = "inspection"
-	}
+	fix.Joins = joinedGroup(rater, *fix)
 	fix.NeedsReplication = fix.Change.Adds() && fix.Change != model.Fallback && fix.Settings() == nil &&
 		a.lacksReplication(append([]model.Event{fix.Subject}, fix.Affects...))
 	widenToCopies(rater.System, fix)
@@ -109,8 +106,9 @@ func widenToCopies(sys *model.System, fix *model.Improvement) {
 	fix.Where += "each copy"
 }
 
-// joinedStandby returns the name of the standby to which a fix adds members, or "".
-func joinedStandby(rater *answer.Rater, fix model.Improvement) string {
+// joinedGroup returns the name of the group to which a fix adds members, if the model says how that group fails over.
+// Otherwise it returns "".
+func joinedGroup(rater *answer.Rater, fix model.Improvement) string {
 	edited := rater.Load(fix.Edits)
 	if edited == nil || fix.Change.Kind() != model.RedundancyChange || !fix.Change.Adds() {
 		return ""
@@ -121,6 +119,15 @@ func joinedStandby(rater *answer.Rater, fix model.Improvement) string {
 		}
 		if old.Kind == model.Standby && old.Name != "" && slices.ContainsFunc(edited.Nodes, hasGrown) {
 			return old.Name
+		}
+	}
+	unchecked := func(sys *model.System) int {
+		return len(lists.Filter(sys.Parts, func(p model.Part) bool { return p.Kind == model.Component && !p.Health.Removes() }))
+	}
+	for _, p := range edited.Parts {
+		if p.Health.Removes() && model.Unindexed(p.Name) == model.Unindexed(fix.Subject.Name) &&
+			unchecked(edited) <= unchecked(rater.System) {
+			return p.Group
 		}
 	}
 	return ""
@@ -185,22 +192,4 @@ func isNamed(s judge.Setting, fix model.Improvement) bool {
 	// A capacity fix gives the number of replicas in one group, so it must name the others.
 	namesTemplate := slices.Contains(subjects, s.Template) && (fix.Change != model.Capacity || fix.Parts == 1)
 	return namesTemplate || slices.Contains(subjects, s.Declared)
-}
-
-// changesOnlyTests reports whether the detection times that differ in the edited model, which may be nil, are all those of
-// periodic tests.
-func changesOnlyTests(original, edited *model.System) (found bool) {
-	for i := 0; edited != nil && i < min(len(original.Parts), len(edited.Parts)); i++ {
-		before, after := original.Parts[i].DeclaredModes(), edited.Parts[i].DeclaredModes()
-		for k, m := range before[:min(len(before), len(after))] {
-			if m.Detect == nil || after[k].Detect == nil || m.Detect.Mean() == after[k].Detect.Mean() {
-				continue
-			}
-			if m.Inspection == nil {
-				return false
-			}
-			found = true
-		}
-	}
-	return found
 }

@@ -188,7 +188,7 @@ func ShareRow(a, b model.Improvement) bool {
 	sameDomain, sameFailoverTime := a.Where == b.Where, a.Takeover == b.Takeover
 	sameChange := a.Change == b.Change && a.Parts == b.Parts && sameDomain && sameFailoverTime &&
 		a.Tolerates == b.Tolerates && a.Storm == b.Storm && slices.Equal(a.Capacities, b.Capacities) &&
-		a.Added == b.Added && a.AddsSpare == b.AddsSpare && a.Subject.How == b.Subject.How &&
+		a.Added == b.Added && a.AddsSpare == b.AddsSpare &&
 		a.RaisesQuorum == b.RaisesQuorum && slices.Equal(a.Warnings, b.Warnings)
 	sameEffect := near(a.Saved, b.Saved) && near(a.Unavailability, b.Unavailability)
 	namesSetting := a.Settings() != nil || b.Settings() != nil // each names its own file

@@ -15,6 +15,7 @@ type Names struct {
 	isService    map[string]bool   // by the same name
 	isGroup      map[string]bool   // by the same name: it is a redundant group, such as a standby or a quorum
 	mayNotSwitch map[string]bool   // by the same name: it is a standby whose failovers can fail
+	isTested     map[string]bool   // by the same name; see isOnlyTested
 	groupOf      map[string]string // by the same name: the group or service that has created a replica
 	partnerOf    map[string]string // by the name of a component: the one on the other side of its `else`
 	isSole       map[string]bool   // by the same name; see SoleReplicas
@@ -45,6 +46,7 @@ func NamesIn(systems ...*model.System) *Names {
 		titles:       map[string]string{},
 		isService:    map[string]bool{},
 		isGroup:      map[string]bool{},
+		isTested:     map[string]bool{},
 		groupOf:      map[string]string{},
 		mayNotSwitch: map[string]bool{},
 		partnerOf:    map[string]string{},
@@ -60,6 +62,7 @@ func NamesIn(systems ...*model.System) *Names {
 			if p := &sys.Parts[i]; p.Kind == model.Component || p.Kind == model.Domain {
 				n.add(p.Name, p.Title)
 				n.setTitle(p.Template, p.Title)
+				n.isTested[model.Unindexed(p.Name)] = isOnlyTested(p)
 				if p.Group != "" {
 					n.groupOf[model.Unindexed(p.Name)] = model.Unindexed(p.Group)
 				}
@@ -218,6 +221,12 @@ func (n *Names) Title(name string, numbered bool) string {
 	return title
 }
 
+// isOnlyTested reports whether p has hidden failures, and periodic tests find all of them.
+func isOnlyTested(p *model.Part) bool {
+	hidden := lists.Filter(p.DeclaredModes(), func(m model.Mode) bool { return m.Detect != nil })
+	return len(hidden) > 0 && !slices.ContainsFunc(hidden, func(m model.Mode) bool { return m.Inspection == nil })
+}
+
 // Fix returns a copy of fix that has titles in place of names. Its String is like "add a second PostgreSQL primary".
 func (n *Names) Fix(fix model.Improvement) model.Improvement {
 	if fix.Change == model.Adopt { // its subject is a scenario
@@ -225,6 +234,9 @@ func (n *Names) Fix(fix model.Improvement) model.Improvement {
 	}
 	if fix.Change == model.HalfRepair && fix.Subject.Cause == "takeover" && n.MayNotSwitch(fix.Subject.Name) {
 		fix.Subject.Detail = "when it works" // The cause of downtime with that name includes the failed failovers.
+	}
+	if fix.Change == model.HalfDetect && n.isTested[model.Unindexed(fix.Subject.Name)] {
+		fix.Subject.How = "inspection" // Only this copy may have it, because How is part of the subject's identifier.
 	}
 	if partner := n.partnerOf[fix.Subject.Name]; partner != "" && fix.Change == model.Fallback {
 		fix.Subject.Detail = "besides " + n.Label(partner)
