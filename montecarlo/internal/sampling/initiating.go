@@ -151,6 +151,7 @@ func (o *initiatorSampler) at(u float64) int {
 func (p *Plan) chooseInitiators(x *Sampler) {
 	p.Impacts = make([][]impact, len(p.Sys.Targets))
 	p.listInitiators(x)
+	p.planOldAge(x)
 	harmShares := p.singleImpacts(x)     // by initiator: its share of the harm that single failures do
 	kindRelevance := map[int32]float64{} // by kind: the total relevance of its initiators that can be forced
 	p.shortestRecovery = math.Inf(1)

@@ -170,10 +170,6 @@ const (
 //
 // A wear-out failure is fired only with a probability that depends on its current hazard. If it is not fired, the state
 // stays the same and the ratio may be negative.
-//
-// A component grows ever older during a very long recovery, so the product of such ratios would have no finite variance.
-// From its second negative ratio on, a branch therefore draws failures faster than the hazard, and discards the surplus
-// (thinning: Lewis and Shedler, Naval Research Logistics Quarterly 26, 1979).
 func (x *Sampler) fireForced(module, transitionID int32, bias float64) float64 {
 	b := &x.branches
 	weight := 1.0
@@ -185,41 +181,24 @@ func (x *Sampler) fireForced(module, transitionID int32, bias float64) float64 {
 		//
 		// For example, at twice the mean rate the weights are 2 and -1. The failure is fired two times in three, with
 		// the result 3. Otherwise the result is -3.
-		relativeHazard := x.Hazard(module, failure.Clock) / (b.thinning * failure.Rate)
-		if b.thinning == maxThinning {
-			relativeHazard = min(relativeHazard, 1)
+		relativeHazard := x.Hazard(module, failure.Clock) / failure.Rate
+		if b.inLongState {
+			relativeHazard -= x.P.oldAge.unforcedPart(relativeHazard)
 		}
 		fireChance := relativeHazard / (relativeHazard + math.Abs(1-relativeHazard))
-		if 0 < relativeHazard && relativeHazard < youngHazard && b.thinning == 1 {
+		if 0 < relativeHazard && relativeHazard < youngHazard {
 			fireChance = max(fireChance, youngFailures*bias)
 		}
 		if x.Stream.Float64() >= fireChance {
-			if relativeHazard > 1 {
-				b.outpace(relativeHazard)
-			}
 			return (1 - relativeHazard) / (1 - fireChance)
 		}
 		weight = relativeHazard / fireChance
-	} else if b.thinning > 1 && b.thinning*x.Stream.Float64() >= 1 {
-		return 1
 	}
 	// Firing may make biased draws of its own, such as a recovery time. Collect their ratios in b.likelihoodRatio.
 	b.likelihoodRatio = 1
 	x.Fire(module, transitionID)
 	x.ExpireDueTimers()
 	return weight * b.likelihoodRatio
-}
-
-// maxThinning is the relative hazard that fewer than 1e-9 of all lives reach; see engine.HasUsableHazard.
-const maxThinning = 1600
-
-// outpace counts a negative ratio. Unless it is the first, failures are from now on drawn at twice the given hazard,
-// which is relative to the present rate of the draws.
-func (b *branches) outpace(relativeHazard float64) {
-	b.negativeDraws++
-	if b.negativeDraws > 1 {
-		b.thinning = min(2*relativeHazard*b.thinning, maxThinning)
-	}
 }
 
 // failuresOf returns the range of x.Transitions that holds the failures of part in the current state of its module.
