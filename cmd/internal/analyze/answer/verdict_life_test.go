@@ -172,6 +172,19 @@ func TestBusyLivesAreDecided(t *testing.T) {
 	}
 }
 
+// TestFailoverEndsNoLife has 10 outages a year from p, and two in 10.4 years from the standby.
+func TestFailoverEndsNoLife(t *testing.T) {
+	sys := load(t, `component a { fails every 10y no repair }
+		component b { fails every 0.4y no repair }
+		component p { fails every 0.096y repair 0.004y }
+		standby d { a, b cold switch 1m }
+		system s = d and p`)
+	const want = 10 + 0.96*2/10.4
+	if got := (Engines{}).OverLife(t.Context(), sys, "s", model.Outages).Bounds(); want < got.Low || want > got.High {
+		t.Errorf("got %+v, want %g", got, want)
+	}
+}
+
 func TestNeverUpMeetsNoLimitOnOutages(t *testing.T) {
 	const service = "component pod { fails every 30d repair 1h capacity 100 rps }\nservice s { demand 350 rps runs pod x 3 }\n"
 	for limit, want := range map[string]model.Status{
