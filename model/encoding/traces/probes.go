@@ -35,7 +35,10 @@ var (
 
 	// monitorWords are no everyday words, so they also count at the start of a longer word of the user agent.
 	monitorWords = strings.Fields(`healthcheck healthmonitor healthprobe heartbeat liveness monitoring pingdom prober
-		prometheus readiness statuscake uptime`)
+		prometheus readiness statuscake updown uptime uptrends`)
+
+	// firstHump matches the first word of a name such as HealthAgent.
+	firstHump = regexp.MustCompile(`^[A-Z]?[a-z]+`)
 
 	// apiRoot matches the folders at the start of a path that name no resource.
 	apiRoot = regexp.MustCompile(`^((api|v\d+|actuator|-)/)*`)
@@ -81,14 +84,16 @@ func probeBy(agent string) probeKind {
 	if agent == "" {
 		return noProbe
 	}
-	agent = strings.ToLower(agent)
-	if slices.ContainsFunc(probers, func(prober string) bool { return strings.HasPrefix(agent, prober) }) {
+	lower := strings.ToLower(agent)
+	if slices.ContainsFunc(probers, func(prober string) bool { return strings.HasPrefix(lower, prober) }) {
 		return certainProbe
 	}
 	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	for word := range strings.FieldsFuncSeq(agent, isSeparator) {
+		first := strings.ToLower(firstHump.FindString(word))
+		word = strings.ToLower(word)
 		isMonitor := slices.ContainsFunc(monitorWords, func(start string) bool { return strings.HasPrefix(word, start) })
-		if isMonitor || slices.Contains(probeWords, strings.TrimRightFunc(word, unicode.IsDigit)) {
+		if isMonitor || slices.Contains(probeWords, first) || slices.Contains(probeWords, strings.TrimRightFunc(word, unicode.IsDigit)) {
 			return possibleProbe
 		}
 	}
