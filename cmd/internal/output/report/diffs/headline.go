@@ -215,6 +215,9 @@ func (d *Diff) newModelText(main []*resultChange) string {
 // failure if the headline is about durability or reliability. It is negative for a gain, and 0 if the change is unknown
 // or too small to show. A missed limit on outages takes precedence; see focusChangeOf.
 func (d *Diff) worsening(c *resultChange) float64 {
+	if d.losesRepair(c) {
+		return model.Year
+	}
 	if focused := d.focusChangeOf(c); focused != nil {
 		return focused.worsening()
 	}
@@ -302,6 +305,9 @@ func (d *Diff) changeText(c *resultChange, t trend, width int) []string {
 	name := c.Name
 	var change string
 	switch focused := d.focusChangeOf(c); {
+	case d.losesRepair(c):
+		change = "now ends up down for good"
+		was, is = d.cellText(c.Before, model.Availability), d.cellText(c.After, model.Availability)
 	case focused != nil:
 		name = focused.name
 		change = focused.Change(t == worse)
@@ -342,9 +348,6 @@ func (d *Diff) noChangeText() string {
 		if c.isRedefined(m) && !isView {
 			return fmt.Sprintf("%s: the effect on %s is unknown", d.serviceLabel(c.Name), m)
 		}
-		if m == model.Reliability && c.losesRepair() {
-			return d.serviceLabel(c.Name) + ": now ends up down for good"
-		}
 		moved := hasMoved(c.Before, c.After, m)
 		if c.Downtime != nil {
 			hasSlightChange = hasSlightChange || moved || m == model.Availability && c.clearChange() != 0
@@ -384,10 +387,10 @@ func (d *Diff) noChangeText() string {
 }
 
 // losesRepair reports whether the service was available in the long run, and no longer is.
-func (c *resultChange) losesRepair() bool {
+func (d *Diff) losesRepair(c *resultChange) bool {
 	was, _ := c.Before.Find(model.Availability)
 	is, known := c.After.Find(model.Availability)
-	return known && is.Value == 0 && was.Bounds().Low > 0
+	return d.headlineMeasure() == model.Reliability && known && is.Value == 0 && was.Bounds().Low > 0
 }
 
 // leadsUnmeasured reports whether the headline should name c instead of other, if neither has a measurable change. It
