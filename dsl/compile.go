@@ -125,8 +125,8 @@ func (b *builder) completion() phase {
 	}
 }
 
-// checking reports the errors and warnings that only the whole system shows. Afterward a valid model has no cycle,
-// tolerance or start dependency that the engines cannot calculate.
+// checking reports the errors and warnings that only the whole system shows, and removes unsupported inherited waits.
+// Afterward a valid model has no cycle, tolerance or start dependency that the engines cannot calculate.
 func (b *builder) checking() phase {
 	return phase{
 		b.ifValid(b.lint.CheckFailedFailovers),
