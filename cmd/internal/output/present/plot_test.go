@@ -112,7 +112,7 @@ func (p plotted) checkSteadyState() {
 	if (row.Missed || down.Method == model.Exact) && row.Missed != (down.Value > plottedSLO) {
 		p.Errorf("the unavailability is %g, but the finding is %q", down.Value, dots.Finding)
 	}
-	if bars, ok := p.draw("budget").(*chart.Table); ok {
+	if bars, ok := p.draw("causes").(*chart.Table); ok {
 		p.hasFinding(bars.Caption)
 		sum := 0.0
 		target := p.target()
