@@ -46,7 +46,7 @@ func (l *Solution) refineAges(rough *Situation, tolerance float64) (*Situation, 
 	if err := l.Ctx.Err(); err != nil {
 		return nil, err
 	}
-	return nil, fmt.Errorf("%s: %w", rough.Targets[0].Target.Name, structure.ErrLarge)
+	return nil, fmt.Errorf("%w in %s", structure.ErrLarge, rough.Targets[0].Target.Name)
 }
 
 // agreesWith reports whether the results of s and other differ by at most half of their minimum errors, apart from the

@@ -128,7 +128,7 @@ func (l *Solution) report() error {
 			if l.Division != nil {
 				accurateEnough := l.addSurrogateErrors(t, means)
 				if !accurateEnough {
-					return fmt.Errorf("%s: %w", t.Target.Name, structure.ErrLarge)
+					return fmt.Errorf("%w in %s", structure.ErrLarge, t.Target.Name)
 				}
 			}
 			l.addToReport(t, means)

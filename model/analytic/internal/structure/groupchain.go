@@ -136,7 +136,7 @@ func (s *Structure) solveGroup(g *Group) error {
 	if err == nil {
 		return nil
 	}
-	err = fmt.Errorf("%s: %w", g.name(), err)
+	err = fmt.Errorf("%w in %s", err, g.name())
 	if s.Refused != nil && IsLargeChain(err) {
 		s.Refused[key] = err
 	}
