@@ -3,6 +3,7 @@ package analyze
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -34,9 +35,12 @@ type medianRun struct {
 	downtimes []float64       // of all runs, in ascending order
 }
 
-// HasSteadyState reports whether all hard dependencies of a service are repaired. If so, its typical run comes from the
-// steady state, and otherwise from a new system.
-func (a *Analyzer) HasSteadyState(service string) bool {
+// StartsSteady reports whether a typical run of length seconds comes from the steady state. A year does, if all hard
+// dependencies of the service are repaired. Any other mission starts with a new system.
+func (a *Analyzer) StartsSteady(service string, length float64) bool {
+	if length != summary.YearLength && length != model.Year {
+		return false
+	}
 	i := slices.IndexFunc(a.System.Targets, func(t model.Target) bool { return t.Name == service })
 	return len(summary.FactsOf(a.System, a.System.Targets[i]).Unrepaired) == 0
 }
@@ -55,8 +59,8 @@ func (a *Analyzer) medianRun(ctx context.Context, service string, asked Simulate
 	}
 	a.Progress().Begin("simulating")
 	first := SimulateOptions{Targets: []string{target}, At: cmp.Or(asked.At, a.System.Mission, model.Year), Seed: asked.Seed}
-	if a.HasSteadyState(service) {
-		first.Horizon = first.At
+	if a.StartsSteady(service, first.At) {
+		first.Horizon = math.Inf(1)
 	}
 	optionsOf := func(run int) SimulateOptions {
 		opts := first
@@ -77,7 +81,7 @@ func (a *Analyzer) medianRun(ctx context.Context, service string, asked Simulate
 		downtimes = append(downtimes, sum.Downtime)
 		missed = append(missed, 0)
 		if budget > 0 && story.Length == summary.YearLength {
-			missed[run] = newCalendar(sum.Target, story.Happenings).monthsOver(budget, sum.Downtime)
+			missed[run] = calendarOf(story).monthsOver(budget, sum.Downtime)
 		}
 		if runs == 0 {
 			affordable := typicalEvents / max(1, len(story.Happenings))
@@ -167,7 +171,7 @@ func (a *Analyzer) TypicalYear(ctx context.Context, service string, runs int) (*
 		return nil, err
 	}
 	sum := median.Sums[0]
-	c := newCalendar(sum.Target, median.Happenings)
+	c := calendarOf(median.Story)
 	median.Story = nil // frees its events for those of the next run
 
 	year := &summary.Year{Target: sum.Target, Downtime: sum.Downtime, Downtimes: median.downtimes, IsFirst: median.opts.Horizon == 0}
@@ -177,9 +181,6 @@ func (a *Analyzer) TypicalYear(ctx context.Context, service string, runs int) (*
 	if c.lacksErrors(sum.Downtime) {
 		for month := range summary.YearMonths {
 			median.opts.At = float64(month+1) * summary.UsualWindow
-			if !year.IsFirst {
-				median.opts.Horizon = median.opts.At
-			}
 			beginning, err := montecarlo.Tell(ctx, a.System, median.opts)
 			if err != nil {
 				return nil, err

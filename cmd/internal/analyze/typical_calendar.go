@@ -36,9 +36,23 @@ type monthTally struct {
 	causes   []loss
 }
 
-// newCalendar counts the happenings of a run of summary.YearLength, whose only target is t.
-func newCalendar(t model.Target, happenings []model.Happening) *calendar {
-	c := &calendar{target: t}
+// calendarOf counts a run of summary.YearLength that has one target.
+func calendarOf(story *model.Story) *calendar {
+	sum := story.Sums[0]
+	c := newCalendar(sum.Target, story.Happenings, 0)
+	// Only the total shows whether an outage that began before the run was long enough to count.
+	if sum.Target.Over > 0 && c.lacksErrors(sum.Downtime) {
+		counted := newCalendar(sum.Target, story.Happenings, math.Inf(1))
+		if counted.lacksErrors(sum.Downtime*(1+2*rounding) + dateError) { // it does not exceed the total
+			return counted
+		}
+	}
+	return c
+}
+
+// newCalendar counts the happenings of t. An outage at their start has already lasted for age seconds.
+func newCalendar(t model.Target, happenings []model.Happening, age float64) *calendar {
+	c := &calendar{target: t, outage: age}
 	for _, h := range happenings {
 		for _, e := range h.Effects {
 			c.advance(h.Time)

@@ -33,7 +33,7 @@ func TestCalendarIsComplete(t *testing.T) {
 		for _, name := range summary.Choose(sys, nil) {
 			opts := montecarlo.Options{At: summary.YearLength, Targets: []string{name}}
 			if !summary.HasUnrepaired(sys) {
-				opts.Horizon = opts.At
+				opts.Horizon = math.Inf(1)
 			}
 			story, err := montecarlo.Tell(t.Context(), sys, opts)
 			if err != nil {
@@ -46,7 +46,7 @@ func TestCalendarIsComplete(t *testing.T) {
 				continue
 			}
 			var open, requests, failed float64
-			for _, m := range newCalendar(sum.Target, story.Happenings).months {
+			for _, m := range calendarOf(story).months {
 				open += m.open
 				requests += m.requests
 				failed += m.failed
@@ -74,7 +74,7 @@ func TestCalendarCauses(t *testing.T) {
 		event(300, "db", 0.25),
 		event(500, "web[2]", 0.5),
 		event(600, "web[1]", 0),
-	})
+	}, 0)
 	if m := c.months[0].inSeconds(); m.Cause.Name != "web" || m.CauseDowntime != 150 || m.Downtime != 225 {
 		t.Errorf("got %g s from %s and %g s in all, want 150 s from web and 225 s", m.CauseDowntime, m.Cause.Name, m.Downtime)
 	}

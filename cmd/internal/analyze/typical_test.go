@@ -106,7 +106,7 @@ func TestYearBeginsInOutage(t *testing.T) {
 			}
 			sum := story.Sums[0]
 			inDays := 0.0
-			for _, m := range newCalendar(sum.Target, story.Happenings).months {
+			for _, m := range calendarOf(story).months {
 				inDays += m.failed
 			}
 			if math.Abs(inDays-sum.Downtime) > rounding*sum.Downtime {
@@ -115,6 +115,19 @@ func TestYearBeginsInOutage(t *testing.T) {
 		}
 		if beginDown == 0 {
 			t.Errorf("%q: no year begins in an outage", counting)
+		}
+	}
+}
+
+// TestYearKnowsAgeOfOutage uses a year with the last hour of one maintenance window, and 51 whole ones.
+func TestYearKnowsAgeOfOutage(t *testing.T) {
+	for over, hours := range map[string]float64{"30m": 103, "90m": 103, "3h": 0} {
+		a := yearAnalyzer(t, "service s { never fails  maintenance sun 23:00 for 2h }\n"+
+			"require s.availability >= 99% counting outages over "+over)
+		year := typicalYear(t, a, "s", 1)
+		firstDay := year.Months[0].Days[0].Downtime
+		if math.Abs(year.Downtime-hours*3600) > dateError || math.Abs(firstDay-min(hours, 1)*3600) > dateError {
+			t.Errorf("over %s: got %g s, with %g s on the first day, want %g h", over, year.Downtime, firstDay, hours)
 		}
 	}
 }

@@ -39,7 +39,6 @@ const defaultStoryRuns = 1000
 // chosenRun simulates the run that --story names, or else the first one.
 func (s *simulation) chosenRun() (story *model.Story, isSteady bool, err error) {
 	opts := s.options(s.analyzer.System)
-	opts.Horizon = 0 // --horizon does not apply to a timeline
 	switch s.story.Value {
 	case storyTypical:
 		service, err := s.analyzer.OnlyLead(s.Ctx, "`--story typical`")
@@ -47,7 +46,7 @@ func (s *simulation) chosenRun() (story *model.Story, isSteady bool, err error) 
 			return nil, false, err
 		}
 		story, err = s.analyzer.TypicalRun(s.Ctx, service, opts)
-		return story, s.analyzer.HasSteadyState(service), err
+		return story, err == nil && s.analyzer.StartsSteady(service, story.Length), err
 	case storyWorst:
 		opts.Runs = cmp.Or(opts.Runs, defaultStoryRuns)
 	default:

@@ -144,6 +144,8 @@ func yearFinding(d Design, y *summary.Year, slo objective, missed int, isProrate
 	has := "It has " + downtimeText(y.Downtime) + " of downtime"
 	months := fmt.Sprintf("%d of %d months", missed, summary.YearMonths)
 	switch {
+	case y.Downtime == 0 && y.IsFirst: // the long-run rate of outages does not apply yet
+		return "It has no downtime."
 	case y.Downtime == 0:
 		return "It has no downtime" + outageInterval(d) + "."
 	case !slo.exists():
