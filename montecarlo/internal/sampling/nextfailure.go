@@ -186,7 +186,7 @@ func (x *Sampler) fireForced(module, transitionID int32, bias float64) float64 {
 			relativeHazard -= x.P.oldAge.unforcedPart(relativeHazard)
 		}
 		fireChance := relativeHazard / (relativeHazard + math.Abs(1-relativeHazard))
-		if 0 < relativeHazard && relativeHazard < youngHazard {
+		if 0 < relativeHazard && relativeHazard < youngHazard && !b.inLongState {
 			fireChance = max(fireChance, youngFailures*bias)
 		}
 		if x.Stream.Float64() >= fireChance {

@@ -1,6 +1,7 @@
 package sampling
 
 import (
+	"cmp"
 	"math"
 
 	"nines/montecarlo/internal/engine"
@@ -12,25 +13,32 @@ import (
 
 // oldAge says when and how far the excess of the hazards fires unforced.
 type oldAge struct {
-	minStay   float64 // in states that are expected to last for more than so many seconds; 0 means never
-	maxExcess float64 // up to this multiple of the mean rate
+	life      float64 // the shortest mean life of the wear-out failures, in seconds; 0 if there are none
+	maxExcess float64 // the most that fires unforced, as a multiple of the mean rate
 }
 
 // planOldAge sets p.oldAge. Its values affect only the variance.
 func (p *Plan) planOldAge(x *Sampler) {
-	const oldest = 1e-6 // the share of the lives that reach a higher hazard
-	shortest := math.Inf(1)
+	o := &p.oldAge
 	for i := range p.Parts {
 		for _, c := range p.StatesOf(i)[0].Clocks {
 			if engine.Memoryless(c.Law) || !x.HasUsableHazard(c.Law) {
 				continue
 			}
-			if excess := c.Law.Hazard(c.Law.SurvivalQuantile(oldest))*c.Law.Mean() - 1; excess > 0 {
-				shortest = min(shortest, 2*c.Law.Mean()/excess)
-				p.oldAge = oldAge{minStay: shortest, maxExcess: max(p.oldAge.maxExcess, excess)}
+			mean := c.Law.Mean()
+			o.life = min(cmp.Or(o.life, mean), mean)
+			for _, surviving := range []float64{0.999, 0.5, 1e-6} { // The hazard can peak at any age.
+				o.maxExcess = max(o.maxExcess, c.Law.Hazard(c.Law.SurvivalQuantile(surviving))*mean-1)
 			}
 		}
 	}
+}
+
+// isLong reports whether a state has unforced wear-out. It begins at start within its branch, and ends by a timer after
+// toExpiry or at the given rate. The components must have time to age, and their failures in the state must not be rare.
+func (o oldAge) isLong(start, toExpiry, rate float64) bool {
+	const longStay = 5 // times the mean, which under 1 % of the exponential times exceed
+	return o.maxExcess > 0 && start+min(toExpiry, longStay/rate) > o.life/2 && min(toExpiry, 1/rate) > o.life/16
 }
 
 // unforcedPart returns the part of a hazard that fires unforced in a long state. Both are multiples of the mean rate.
