@@ -85,9 +85,15 @@ func TestRetiredCodes(t *testing.T) {
 	}
 }
 
+// parsedFiles caches the result of parsedSources, so its callers must not run in parallel.
+var parsedFiles map[string]*ast.File
+
 // parsedSources returns the syntax of each Go file that is not a test, by its path in the repository.
 func parsedSources(t *testing.T) map[string]*ast.File {
 	t.Helper()
+	if parsedFiles != nil {
+		return parsedFiles
+	}
 	files := map[string]*ast.File{}
 	for file := range sources(t) {
 		if strings.HasSuffix(file, "_test.go") {
@@ -99,6 +105,7 @@ func parsedSources(t *testing.T) map[string]*ast.File {
 		}
 		files[file] = syntax
 	}
+	parsedFiles = files
 	return files
 }
 

@@ -61,6 +61,7 @@ func TestNewHoursHideNothing(t *testing.T) {
 
 // TestNewHoursReachIntoMaintenance changes only the hours, so that they include 52 more outages of two hours each year.
 func TestNewHoursReachIntoMaintenance(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	t.Chdir(t.TempDir())
 	const db = "component db { fails every 1y repair 1h costs 5000/mo }\n"
 	const saturdays = "downtime costs 500/h maintenance sat 10:00 for 2h\n"
@@ -69,9 +70,9 @@ func TestNewHoursReachIntoMaintenance(t *testing.T) {
 		"total_cost rises 10%", "downtime rises 10%", "availability drops 10m/y", "outages rises", "mttf drops 10%",
 		"mean_outage rises 10%",
 	}
-	for _, hours := range []string{"hours mon-sun 08:00-18:00", "hours sat 08:00-12:00", ""}[:modeltest.Cases(1, 3)] {
+	for _, hours := range []string{"hours mon-sun 08:00-18:00", "hours sat 08:00-12:00", ""} {
 		including := withShop(db, saturdays+hours)
-		for _, condition := range conditions[:modeltest.Cases(1, len(conditions))] {
+		for _, condition := range conditions {
 			expectCondition(t, avoiding, including, condition, true)
 			expectCondition(t, including, avoiding, condition, false)
 		}
@@ -182,6 +183,7 @@ func TestSimulatedPauses(t *testing.T) {
 
 // TestNeighborsDoNotWorsen adds and removes another user of a failure domain, with and without a change of the service.
 func TestNeighborsDoNotWorsen(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	t.Chdir(t.TempDir())
 	tests := []struct{ repair, check, neighbor, requirement string }{
 		{"fixed(1h)", "every 10s fall 3 rise 2", "runs pod x 2 health check every 5s fall 1", "slo shop 99.9999%"},
@@ -194,9 +196,6 @@ func TestNeighborsDoNotWorsen(t *testing.T) {
 			"service shop { runs pod x 2 health check %s }\n%s\n", test.repair, test.check, test.requirement)
 		shared := alone + "service wiki { " + test.neighbor + " }\n"
 		expectCondition(t, shared, alone, worsens, false)
-		if !modeltest.Long() {
-			return
-		}
 		expectCondition(t, alone, shared, worsens, false)
 		expectCondition(t, alone, strings.Replace(shared, "60d", "90d", 1), worsens, false)
 		expectCondition(t, alone, strings.Replace(shared, "fixed(", "fixed(2 * ", 1), worsens, true)
@@ -205,6 +204,7 @@ func TestNeighborsDoNotWorsen(t *testing.T) {
 
 // TestNeighborHidesNoLateRecoveries makes the late outages five times as frequent, from 0.16 % to 0.82 % of all.
 func TestNeighborHidesNoLateRecoveries(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	t.Chdir(t.TempDir())
 	const alone = `domain node { fails every 60d repair fixed(10m) }
 component pod in node { never fails }

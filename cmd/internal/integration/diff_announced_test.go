@@ -3,6 +3,8 @@ package integration_test
 import (
 	"fmt"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // TestAnnouncingPaysForNothing replaces a component with a worse one. Its maintenance pays for that only if it ends.
@@ -17,7 +19,7 @@ func TestAnnouncingPaysForNothing(t *testing.T) {
 		component lb { fails every 1y repair 1m }
 		service web { needs lb, mysql }
 		%s`
-	for _, c := range []struct {
+	cases := []struct {
 		clause, statement string
 		isNew             bool
 	}{
@@ -27,7 +29,8 @@ func TestAnnouncingPaysForNothing(t *testing.T) {
 		{statement: "maintenance upgrades { takes mysql every 1mo for 3h announced }", isNew: true},
 		{statement: "maintenance upgrades { takes web every 1mo for 3h announced }", isNew: true},
 		{clause: "maintenance every 1mo for 3h announced", isNew: true},
-	} {
+	}
+	for _, c := range cases[:modeltest.Cases(3, len(cases))] {
 		expectCondition(t, old, fmt.Sprintf(changed, c.clause, c.statement), condition, c.isNew)
 	}
 }

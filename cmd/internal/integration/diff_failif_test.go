@@ -234,7 +234,7 @@ var gateTests = []gateTest{
 		new: "component db { fails every 1y }\n" + plainShop, condition: "availability drops", code: 3, want: "fails sooner"},
 
 	// A limit could hide the change.
-	{name: "cut sets beyond the limit", quick: true, old: twoPods + "service shop { runs pod x 2 tolerates 5m }",
+	{name: "cut sets beyond the limit", old: twoPods + "service shop { runs pod x 2 tolerates 5m }",
 		new: twoPods + "service shop { runs 2 of pod x 2 tolerates 5m }", condition: single, flags: "--max-nodes 2", code: 3},
 
 	// A missing input could hide the change.
@@ -323,7 +323,7 @@ var gateTests = []gateTest{
 
 	// A deleted setting matters only if its least favorable reading does. Without the check, each pod loses its third of
 	// the requests for 12 minutes a year, and each zone for 1 hour, which makes 1.5 hours in all. 99.98% allows 1.75 hours.
-	{name: "check deleted", quick: true, old: withMargin("99.98%"), new: withMargin("99.98%", podCheck, ""),
+	{name: "check deleted", old: withMargin("99.98%"), new: withMargin("99.98%", podCheck, ""),
 		condition: fails, want: "may be too good: failures of shop.pod now count as noticed at once"},
 	{name: "check deleted without a margin", old: withMargin("99.985%"), new: withMargin("99.985%", podCheck, ""),
 		condition: fails, code: 3, want: "If the failed replicas of shop keep their share of requests, the condition is true"},
@@ -427,9 +427,9 @@ var gateTests = []gateTest{
 	// New hours hide nothing.
 	{name: "new hours, cost of downtime", quick: true, old: withShop(goodDB, costly), new: withShop(weakerDB, costly+office),
 		condition: "total_cost rises 10%", code: 1, want: "shop: lower availability"},
-	{name: "longer hours, better database", quick: true, old: withShop(weakerDB, office),
+	{name: "longer hours, better database", old: withShop(weakerDB, office),
 		new: withShop(goodDB, "hours mon-fri 08:00-19:00"), condition: "downtime rises"},
-	{name: "longer hours alone", quick: true, old: withShop(goodDB, office), new: withShop(goodDB, ""),
+	{name: "longer hours alone", old: withShop(goodDB, office), new: withShop(goodDB, ""),
 		condition: "downtime rises", code: 1},
 	{name: "new hours and up at", old: withShop(goodDB, ""), new: withShop(goodDB, "up at 50% "+office),
 		condition: "outages rises", code: 3, want: "changed what is measured"},
@@ -459,7 +459,7 @@ var gateTests = []gateTest{
 	{name: "no rpo", old: goodDB + plainShop, new: badDB + plainShop, condition: "mean_loss rises", want: "neither version"},
 
 	// Harmless changes.
-	{name: "standby becomes active-active", quick: true,
+	{name: "standby becomes active-active",
 		old: regions + "standby active { region.app detect 3m switch 10m }\nservice shop { needs active slo 99.9% }",
 		new: regions + "service shop { needs any of region.app detect 1m switch 1m slo 99.9% }", condition: breaks},
 	{name: "undecided and loosened", quick: true, old: "component db { availability 99% }\n" + plainShop + "require shop.outages <= 1/y",

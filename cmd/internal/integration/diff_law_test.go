@@ -150,7 +150,7 @@ func TestGateJudgesOnlyTheDesign(t *testing.T) {
 			}
 		}
 		harmful, harmless := harmfulEdits(r), harmlessEdits(r)
-		for _, e := range harmful[:modeltest.Cases(3, len(harmful))] {
+		for _, e := range harmful[:modeltest.Cases(1, len(harmful))] {
 			expect(e.name, e.old, e.new, 1, 3)
 			expect(e.name+", undone", e.new, e.old, 0)
 		}

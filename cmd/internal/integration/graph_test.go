@@ -69,7 +69,7 @@ func TestBoxesAreDeclared(t *testing.T) {
 		models := generatedModels(seed)
 		text := models[seed%5] // the other generators make large models
 		contexts := []context.Context{t.Context()}
-		if seed == 0 || modeltest.Long() {
+		if modeltest.Long() {
 			contexts = append(contexts, answer.WithoutSolver(t.Context()))
 		}
 		for _, ctx := range contexts {

@@ -126,7 +126,8 @@ func TestAnsweredQuestionsStayClosed(t *testing.T) {
 		t.Fatalf("got the questions %q, want %q", got, all)
 	}
 	changed := decodeDeployment(t, strings.Replace(file, "scale: 1", "scale: 2", 1))
-	for _, q := range open(text) {
+	questions := open(text)
+	for _, q := range questions[:modeltest.Cases(2, len(questions))] {
 		lines := strings.Split(string(text), "\n")
 		lines[q.Lines[0]-1], _, _ = strings.Cut(lines[q.Lines[0]-1], "#")
 		for _, answered := range [][]byte{q.Trial(), []byte(strings.Join(lines, "\n"))} {

@@ -69,11 +69,12 @@ func TestEvidence(t *testing.T) {
 func TestUpdateOfBareSLA(t *testing.T) {
 	root := bucketRoot(t, true /* direct */)
 	old := read(t, "testdata/advice/bare-sla.nines")
-	for _, c := range []struct{ from, to, want string }{
+	cases := []struct{ from, to, want string }{
 		{want: "{ availability aws-s3-uptime repair 1h }"},
 		{from: "99.9% repair", to: "99.97% repair", want: "{ availability 99.97% repair 1h }"},
 		{from: "its SLA [source: nines known aws.s3]", to: "as agreed", want: "{ availability 99.9% repair 1h } # as agreed"},
-	} {
+	}
+	for _, c := range cases[:modeltest.Cases(1, len(cases))] {
 		file := filepath.Join(t.TempDir(), "shop.nines")
 		if err := os.WriteFile(file, []byte(strings.Replace(old, c.from, c.to, 1)), 0o666); err != nil {
 			t.Fatal(err)

@@ -81,6 +81,9 @@ func TestPrometheusImport(t *testing.T) {
 	}
 	wantPhrases(t, runOn(t, server, 0, "replay", file, "--tolerance", "0.1%"), "4 faults", "3 outages explained")
 	wantPhrases(t, runOn(t, server, 0, "replay", file, "--tolerance", "1%", "--from", "2025-06-02"), "0 faults")
+	if !modeltest.Long() {
+		return
+	}
 
 	// The metrics have no requests to the system, so they are about the service above it.
 	above := strings.Replace(imported, "needs cache-service", "needs backend", 1) + "system backend = cache-service\n"
@@ -140,7 +143,8 @@ func TestPrometheusFallback(t *testing.T) {
 	}}
 	server := f.start(t)
 	wantPhrases(t, runOn(t, server, 0, "import", "prometheus"), "optional a", "optional b", "web-repair = 20m")
-	for _, command := range [][]string{{"fit"}, {"fit", "--error-ratio", "ratio"}, {"import", "prometheus"}} {
+	commands := [][]string{{"fit"}, {"fit", "--error-ratio", "ratio"}, {"import", "prometheus"}}
+	for _, command := range commands[:modeltest.Cases(1, len(commands))] {
 		file := reportModel(t, `param web-repair = 1h
 component a { fails every 1y repair 1h }
 component b { fails every 1y repair 1h }

@@ -38,7 +38,7 @@ const (
 
 var missedDesigns = []missedDesign{
 	{name: "availability", text: flakyPart + "slo top 99.995%"},
-	{name: "downtime", text: flakyPart + "require top.downtime <= {12-30}m/y"},
+	{name: "downtime", isSlow: true, text: flakyPart + "require top.downtime <= {12-30}m/y"},
 	{name: "windows", text: flakyPart + "require top.availability >= 99.95% in 30d with 97%", isSlow: true},
 	{name: "mttf", text: flakyPart + "require top.mttf >= {400-900}d"},
 	{name: "outages", text: flakyPart + "require top.outages <= 1/y"},
@@ -69,7 +69,7 @@ var missedDesigns = []missedDesign{
 		text: twoRegions + "standby site { main, spare  detect {4-9}m  switch {20-60}m }\nrequire top survives east within 20m",
 	},
 	{
-		name: "neither helps alone",
+		name: "neither helps alone", isSlow: true,
 		text: twoRegions + "standby site { main, spare  detect fixed({8-9}m)  switch fixed({8-9}m) }\nrequire top survives east within 6m",
 	},
 	{name: "backup", text: backedUp + "service top { needs b }\nrequire b.rpo <= 1h", keyword: "backup every", longest: 3600},
@@ -103,13 +103,13 @@ var missedDesigns = []missedDesign{
 		text: "param slow = {150-250}ms\nexternal a { availability 99.99% repair 10m answers in slow }\nservice top { needs a }\n" +
 			"scenario \"nearer\" { slow = 40ms }\nrequire top answers within 250ms with 99%",
 	},
-	{name: "two services", text: flakyPart + "component b { fails every 90d repair 1h }\nservice side { needs b }\nslo top 99.995%\nslo side 99.995%"},
+	{name: "two services", isSlow: true, text: flakyPart + "component b { fails every 90d repair 1h }\nservice side { needs b }\nslo top 99.995%\nslo side 99.995%"},
 	{
-		name: "two kinds", keyword: "backup every", longest: 3600,
+		name: "two kinds", isSlow: true, keyword: "backup every", longest: 3600,
 		text: "component a { fails every {60-200}d repair 1h }\n" + backedUp + "service top { needs a, b }\nslo top 99.995%\nrequire b.rpo <= 1h",
 	},
 	{
-		name: "a new standby takes over the backup", keyword: "backup every", longest: 3600,
+		name: "a new standby takes over the backup", isSlow: true, keyword: "backup every", longest: 3600,
 		text: "component b { fails every {60-90}d repair 2h  fails every 50y repair 1h loses data  backup every 1d restore 3h }\n" +
 			"service top { needs b }\nrequire top survives any component\nrequire b.rpo <= 1h",
 	},
@@ -119,12 +119,12 @@ var missedDesigns = []missedDesign{
 			"service top { runs a x {8-10}  needs b }\nrequire top survives any component\nrequire top.cost <= 1000/mo",
 	},
 	{
-		name: "they do so within a limit that is met",
+		name: "they do so within a limit that is met", isSlow: true,
 		text: "component a { fails every 30d repair 20m costs 100/mo }\ncomponent b { fails every 90d repair 2h costs 300/mo }\n" +
 			"service top { runs a x 6  needs b }\nslo top 99.99%\nrequire top.cost <= {900-1100}/mo",
 	},
 	{
-		name: "the cheap way to one blocks the other",
+		name: "the cheap way to one blocks the other", isSlow: true,
 		text: "component a { fails every {90-120}d repair 1h costs 500/mo }\ncomponent b { fails every 9y repair 1m costs 100/mo }\n" +
 			"service top { runs b x 4  needs a }\nslo top 99.98%\nrequire top.cost <= 800/mo",
 	},

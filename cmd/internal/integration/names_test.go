@@ -2,11 +2,8 @@ package integration_test
 
 import (
 	"go/ast"
-	"go/parser"
-	"go/token"
 	"go/types"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,13 +19,9 @@ var generatedWords = regexp.MustCompile(`RoutingPrefix|DetectionSuffix|DropsSuff
 // TestOnlyModelParsesNames checks that no file but model/names.go searches a string for the words of a generated name.
 func TestOnlyModelParsesNames(t *testing.T) {
 	searches := regexp.MustCompile(`^strings\.(Cut|Has|Trim[PS]|Contains|Index|LastIndex|Split|Replace)\w*$`)
-	for file := range sources(t) {
-		if file == "model/names.go" || strings.HasSuffix(file, "_test.go") {
+	for file, parsed := range parsedSources(t) {
+		if file == "model/names.go" {
 			continue
-		}
-		parsed, err := parser.ParseFile(token.NewFileSet(), filepath.Join(repo, file), nil, parser.SkipObjectResolution)
-		if err != nil {
-			t.Fatal(err)
 		}
 		for node := range ast.Preorder(parsed) {
 			call, isCall := node.(*ast.CallExpr)

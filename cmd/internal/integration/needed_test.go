@@ -189,7 +189,7 @@ func neededCase(t *testing.T, number int) (text string, right [4]float64) {
 func TestOutagesAreSplitAmongNeededFailures(t *testing.T) {
 	const lastDigit = 2.5e-4
 	var simulated, outside, unsplit int
-	models := modeltest.Cases(6, modeltest.Sample(48, 480))
+	models := modeltest.Cases(2, modeltest.Sample(48, 480))
 	for number := range models {
 		text, right := neededCase(t, number)
 		_, stdout, stderr := run("eval", saveModel(t, text), "--format", "json")
@@ -232,6 +232,7 @@ func TestOutagesAreSplitAmongNeededFailures(t *testing.T) {
 
 // TestSplitOfGroups checks the split where parts interact, or one of them has no failure rate.
 func TestSplitOfGroups(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const pair = "component a { fails every 10d repair 1d }\ncomponent b { fails every 100d repair 1h }\n"
 	const limit = "\nrequire s.outages <= 0.0001/y"
 	const slow = "standby g { a, b  switch 10s  returns }\nsystem s = g"

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // A picture of 250 services shows the least available ones in readable text, and counts the others.
@@ -22,7 +24,7 @@ func TestManyServices(t *testing.T) {
 		t.Fatal(err)
 	}
 	const omitted = `Not shown: (\d+) more services, at 99\.\d+ % or better`
-	for _, test := range []struct {
+	cases := []struct {
 		command string
 		note    string  // its group is the number of omitted services
 		least   float64 // font size
@@ -31,7 +33,8 @@ func TestManyServices(t *testing.T) {
 		{command: "plot --size 1280x720", note: omitted, least: 13},
 		{command: "plot --size 1280x720 --kind reliability --mission 30d", note: `\((\d+) omitted\)`, least: 13},
 		{command: "graph --size 1280x720", least: 12},
-	} {
+	}
+	for _, test := range cases[:modeltest.Cases(1, len(cases))] {
 		code, svg, stderr := run(append(strings.Fields(test.command), file)...)
 		if code != 0 {
 			t.Fatalf("%s: exit code %d\n%s", test.command, code, stderr)

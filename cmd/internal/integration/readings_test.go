@@ -10,6 +10,7 @@ import (
 	"nines/cmd"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 const readingParts = `
@@ -25,6 +26,7 @@ component other  { fails every 60d repair 1h }
 // TestReadings checks the notes on ambiguous groups. A note must give the downtime of the model as written, the
 // downtime of the other model, and the text that turns one into the other.
 func TestReadings(t *testing.T) {
+	tried := map[string]bool{}
 	for _, c := range []struct{ code, text, other, help string }{
 		{"N303", "service s { runs 2 of sensor x 3 }", "service s { needs 2 of sensor x 3 }", "`needs 2 of sensor x 3`"},
 		{"N303", "component pt { fails silent at 1e-6/h detect every 1y repair 8h } service s { runs 2 of pt x 3 common cause 5% }",
@@ -45,6 +47,10 @@ func TestReadings(t *testing.T) {
 		{"", "service a { needs host, san } service b { needs other, spare } system s = any of (a, b)", "", ""},
 		{"", "standby p { host x 2 detect 10s switch 5m } system s = p", "", ""},
 	} {
+		if tried[c.code] && !modeltest.Long() {
+			continue
+		}
+		tried[c.code] = true
 		down, notes := ambiguityNotes(t, "eval", c.text)
 		if _, checked := ambiguityNotes(t, "check", c.text); !slices.Equal(notes, checked) {
 			t.Errorf("%s: eval notes %v, check %v", c.text, notes, checked)

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // TestFixReadsTheSameEverywhere checks that check, the row of the report and its first screen give one fix for a missed
@@ -13,7 +15,7 @@ func TestFixReadsTheSameEverywhere(t *testing.T) {
 component mq { fails every 100d repair 1h }
 service store { runs pg }
 `
-	for _, test := range []struct{ name, model, fix, assumes, conclusion string }{
+	cases := []struct{ name, model, fix, assumes, conclusion string }{
 		{
 			name:       "instant failover",
 			model:      parts + "service app { needs store }\nslo app 99.99%",
@@ -36,7 +38,8 @@ service store { runs pg }
 			conclusion: "add an independent fallback for sms. This takes a second provider, " +
 				"because the team's own changes are not enough.",
 		},
-	} {
+	}
+	for _, test := range cases[:modeltest.Cases(1, len(cases))] {
 		t.Run(test.name, func(t *testing.T) {
 			file := reportModel(t, test.model)
 			_, checked, _ := run("check", file)

@@ -21,7 +21,7 @@ import (
 	"nines/model/modeltest"
 )
 
-// slowScripts take over half a second each. They run only with LONG=1, or if -run names single scripts.
+// slowScripts are too slow for the quick tier. They run only with LONG=1, or if -run names single scripts.
 var slowScripts = strings.Fields(`
 	action action_submodule advice_causes advice_promises approximate_hangs approximate_timeouts approximations
 	chains check check_assumed check_drills check_unknowns checkpoint ci combined_features commandline defaultmodel
@@ -29,7 +29,7 @@ var slowScripts = strings.Fields(`
 	health_check_depth import_evidence import_gate import_questions import_upgrade improve incidents limits mission one_screen
 	pictures_crowded pictures_lead plot plot_findings ranges recovery_time render replay report saved shard simulate
 	slo_windows summary sweep terraform time use workflows
-	action_names gate_recovery lifetimes`)
+	action_names explain_lost_writes gate_recovery improve_rare_loss lifetimes`)
 
 // TestScripts runs the scripts in testdata/script. In a script, "exits N nines ..." expects the exit code N, and a line
 // that starts with "[long]" runs only with LONG=1. All JSON and JUnit output is validated against its schema.

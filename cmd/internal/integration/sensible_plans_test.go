@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -118,7 +119,7 @@ func TestPlanGoesOnlyAsFarAsNeeded(t *testing.T) {
 			"service s { runs pod x n }\n" // n pods give n nines
 		manual = "component pg { fails every 1y repair 1d }\nstandby s { pg x 3 detect 20m switch 3h }\n" // fails over once a year
 	)
-	for _, c := range []struct{ text, flags, want string }{
+	cases := []struct{ text, flags, want string }{
 		{text: pods + "slo s 99.98%", want: "param n = 4"},
 		{text: pods + "slo s 99.9998%", flags: "--meet-all", want: "param n = 6"},
 		{text: pods + "slo s 99.9998%", flags: "--to 99.8%", want: "param n = 6"},
@@ -126,7 +127,8 @@ func TestPlanGoesOnlyAsFarAsNeeded(t *testing.T) {
 		{text: manual + "require s.downtime <= 25m/y", want: "detect 10m switch 10m"},
 		{text: manual + "require s.downtime <= 3m/y", want: "detect 1m switch 1m"},
 		{text: manual + "require s.downtime <= 150m/y\nrequire s.mean_outage <= 25m", want: "detect 10m switch 10m"},
-	} {
+	}
+	for _, c := range cases[:modeltest.Cases(4, len(cases))] {
 		if saved := savedPlan(t, c.text, strings.Fields(c.flags)...); !strings.Contains(saved, c.want) {
 			t.Errorf("got\n%s\nwant %q", saved, c.want)
 		}
@@ -143,6 +145,7 @@ func TestEngineersChoice(t *testing.T) {
 		valve  = "component valve { fails silent every 60y detect every 1y repair 8h }\n"
 		manual = "component pg { fails every 1y repair 1d }\nstandby db { pg x 3 switch fixed(3h) }\n"
 	)
+	quick := []string{"first timeout", "only instance", "cache server", "valve", "many replicas"}
 	for _, c := range []struct{ name, text, want string }{
 		{name: "shorter timeout", text: search + "service api { calls search timeout 2s }", want: "timeout 300ms"},
 		{name: "earlier retry", text: search + "service api { calls search timeout 2s retry 1 }", want: "timeout 300ms retry 1"},
@@ -170,6 +173,9 @@ func TestEngineersChoice(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if !slices.Contains(quick, c.name) {
+				modeltest.SkipUnlessLong(t)
+			}
 			if saved := savedPlan(t, c.text, "--meet-all"); !strings.Contains(saved, c.want) {
 				t.Errorf("got\n%s\nwant %q", saved, c.want)
 			}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 
@@ -53,6 +54,10 @@ func TestTimeByFormula(t *testing.T) {
 		night := math.Exp(-14 * l)
 		day := math.Exp(-10 * l)
 		return 8 + math.Exp(-8*l)*((1-day)/l+14*day)/(1-night*day)
+	}
+	slow := []string{
+		"tokens", "found late", "one within another", "demands", "drawn once", "drops of deploys", "replaced",
+		"rare: a threshold",
 	}
 	for _, c := range []struct {
 		name, text, target string
@@ -137,7 +142,7 @@ func TestTimeByFormula(t *testing.T) {
 			"s", model.Unavailability, 1.0/51/51 + 0.9*2*50/51/51*4/9, exact},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if c.name == "replaced" || c.name == "drawn once" {
+			if slices.Contains(slow, c.name) {
 				modeltest.SkipUnlessLong(t)
 			}
 			sys := loadTimed(t, c.text)
@@ -231,6 +236,7 @@ service s { needs pair, b }`)
 // TestTimeBothWays compares the solver with the simulator on random models with features that depend on time. Only a few
 // of the 99.9 % confidence intervals may miss the calculated value.
 func TestTimeBothWays(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	models := modeltest.Sample(1, 20) * modeltest.TimedConstructs
 	events := int64(modeltest.Sample(30_000, 400_000))
 	compared := 0

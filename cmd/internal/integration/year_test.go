@@ -145,6 +145,9 @@ func TestYearIsItsTimeline(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "plain" && name != "random errors and traffic" {
+				modeltest.SkipUnlessLong(t)
+			}
 			t.Chdir(t.TempDir())
 			writeTestFile(t, "m.nines", c.model)
 			if c.weight == nil {
