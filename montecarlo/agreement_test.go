@@ -196,6 +196,7 @@ func TestRareBesideFrequent(t *testing.T) {
 // failure while the other member is under maintenance. The outage rate of each pair must have a narrow interval
 // around the value of a formula.
 func TestFailuresDuringRounds(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	text := "component vm { fails every 60d repair 10m }\n"
 	for i := range 12 {
 		text += fmt.Sprintf("service s%d { runs 1 of vm x 2  maintenance every week for fixed(10m) rolling }\n", i)

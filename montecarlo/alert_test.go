@@ -83,7 +83,7 @@ func pageBySeconds(h history, allowed float64) (p paging) {
 // TestAlertBySeconds compares the exact crossings with a naive evaluation, on random histories with varying traffic.
 func TestAlertBySeconds(t *testing.T) {
 	const allowed = 0.001
-	histories := modeltest.Sample(20, 100)
+	histories := modeltest.Sample(modeltest.Cases(5, 20), 100)
 	pages := 0.0
 	for seed := range histories {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))

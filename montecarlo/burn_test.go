@@ -24,7 +24,7 @@ func burn(t *testing.T, sys *model.System, slo SLO, opts Options) *model.Result 
 // The third has too few events for a warm-up in each run. The fourth stops once it is precise.
 func TestBurnIntervals(t *testing.T) {
 	const window, allowed, pageAfter = 30 * day, 0.001, 51.84
-	seeds := modeltest.Sample(40, 1000)
+	seeds := modeltest.Sample(modeltest.Cases(12, 40), 1000)
 	for _, test := range []struct {
 		every, repair float64
 		coupled       bool

@@ -59,6 +59,7 @@ func TestCalibration(t *testing.T) {
 // TestUntilCalibration checks the coverage and the bias of simulations that stop as soon as their intervals are narrow
 // enough. The stopping rule must not favor intervals that are narrow by chance.
 func TestUntilCalibration(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	n := modeltest.Sample(6, 600)
 	for name, c := range map[string]struct {
 		every, repair float64

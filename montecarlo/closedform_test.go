@@ -60,6 +60,9 @@ func TestPair(t *testing.T) {
 	want := pairMeasures(100*hour, 10*hour, 0.6)
 	for name, horizon := range map[string]float64{"cycles": 0, "windows": 300 * hour, "short windows": hour} {
 		t.Run(name, func(t *testing.T) {
+			if horizon > hour {
+				modeltest.SkipUnlessLong(t)
+			}
 			runs := modeltest.Sample(4000, 20_000)
 			if horizon == 0 { // a run has hundreds of branches
 				runs /= 8
@@ -141,7 +144,7 @@ func TestFirstOfCrews(t *testing.T) {
 		b := simtest.NewBuilder()
 		sys := b.Target("s", b.AtLeast(n-1, b.Fresh(n, simtest.Stop(1000*hour, 10*hour))...))
 		b.Crew(1, []int{0, 1, 2}[:n]...)
-		for seed := range uint64(modeltest.Sample(2, 50)) {
+		for seed := range uint64(modeltest.Sample(modeltest.Cases(1, 2), 50)) {
 			// The confidence is high because there are up to 100 intervals.
 			r := simulate(t, sys, Options{Until: 0.012, Confidence: 0.9999, Seed: seed, Measures: []model.Measure{model.MTTF}})
 			holds(t, &r.Results[0], map[model.Measure]float64{model.MTTF: want * hour})

@@ -116,7 +116,7 @@ func TestPrioritiesFailOverTogether(t *testing.T) {
 		standby site { a, b switch fixed(3h) returns }
 		service paid { demand 100 rps  priority high  needs site }
 		service free { demand 100 rps  needs site }`
-	runs := modeltest.Cases(25, 60)
+	runs := modeltest.Cases(10, 60)
 	const failover, overload = 3e-5, 2e-5
 	wantWithin(t, "system s = paid"+design, runs, model.Unavailability, failover)
 	wantWithin(t, "system s = free"+design, runs, model.Unavailability, failover+overload)
@@ -175,7 +175,7 @@ func TestFailoverIgnoresChecksOfPools(t *testing.T) {
 			`
 		pool = "\nservice web { runs vm x 3 in zone health check every 1m fall 3 }"
 	)
-	for _, design := range []string{
+	designs := []string{
 		"standby db { vm x 2 in zone detect 2m switch 1m }\nsystem s = db",
 		"quorum db { vm x 3 in zone elect 1m }\nsystem s = db",
 		`standby db { vm x 2 in zone detect 2m switch 1m }
@@ -183,7 +183,8 @@ func TestFailoverIgnoresChecksOfPools(t *testing.T) {
 		service b { runs vm x 1 }
 		standby ab { a, b detect 20s switch 10s }
 		system s = ab`,
-	} {
+	}
+	for _, design := range designs[:modeltest.Cases(1, len(designs))] {
 		want := solved(t, common+design, model.Unavailability).Value
 		wantSolved(t, common+design+pool, model.Unavailability, want, 0.01)
 		wantWithin(t, common+design+pool, modeltest.Cases(15, 40), model.Unavailability, want)

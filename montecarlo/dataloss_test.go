@@ -29,6 +29,7 @@ func narrow(t *testing.T, r *model.Result, m model.Measure, factor float64) {
 // one store with two repairers, and the first must be narrow. That chain applies because the restarts and the other
 // stores keep the crew busy for less than 1% of the time.
 func TestRareDataLossAmongHarmlessFailures(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for _, code := range []struct{ needed, disks int }{{6, 9}, {8, 12}} {
 		sys := simtest.Load(t, fmt.Sprintf(`
 domain rack[%[2]d] { fails every 2y repair 2h }
@@ -82,6 +83,9 @@ component disk in site { fails every 10y repair 1d loses data  fails restart eve
 store a { fragments 2 of disk x 4 }`,
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "busy crew" && name != "sites that lose data" {
+				modeltest.SkipUnlessLong(t)
+			}
 			sys := simtest.Load(t, text)
 			exact, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{Targets: []string{"a"}})
 			if err != nil {

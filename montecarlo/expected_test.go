@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // expectations holds reference values by model, target and measure. They were calculated independently of this project,
@@ -27,6 +28,7 @@ func readExpectations(t *testing.T) expectations {
 
 // TestExpected checks that the intervals for the specification's models contain the reference values.
 func TestExpected(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	expected := readExpectations(t)
 	for name, sys := range specModels() {
 		t.Run(name, func(t *testing.T) {

@@ -19,6 +19,7 @@ import (
 // TestFailover compares the simulator with the solver on random standbys with frequent, overlapping failures. It covers
 // standbys of services, several active members, shared spares, failovers that need a controller, and failback.
 func TestFailover(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const most = 2 // how many of several hundred 99.9% intervals may miss
 	compared, missed := 0, 0
 	var told strings.Builder

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 	"nines/montecarlo/internal/simtest"
 	"nines/montecarlo/internal/stats"
 )
@@ -28,7 +29,7 @@ func TestRareFailovers(t *testing.T) {
 	// A site fails over when its three databases stay down for the 5 minutes of detection. That rate is proportional
 	// to repair² / (1 + 15m/repair).
 	eastRate, westRate := 1/(1+15./60), 4/(1+15./120)
-	for _, c := range []struct {
+	cases := []struct {
 		name, text, target string
 		method             Method
 		want               float64
@@ -39,7 +40,8 @@ func TestRareFailovers(t *testing.T) {
 		{"aging", simtest.TwoSites(aging, aging, 2), "site", Rare, 5.54e-5},
 		{"working hours", simtest.TwoSites(night, night, 3), "site", Auto, badDeploys(0.5)},
 		{"unequal rates", simtest.TwoSites(quick, slow, 3), "site", Plain, badDeploys(eastRate / (eastRate + westRate))},
-	} {
+	}
+	for _, c := range cases[:modeltest.Cases(1, len(cases))] {
 		t.Run(c.name, func(t *testing.T) {
 			r := simulate(t, simtest.Load(t, c.text), Options{
 				Runs:       32,
@@ -119,6 +121,7 @@ system s = all of pump x 10`)
 // TestFirstOutageBeforeFailover checks that the time to the first outage depends only on east, which is active at the
 // start. In the steady state west is active too, and it is more reliable in one case and less in the other.
 func TestFirstOutageBeforeFailover(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for _, repair := range []float64{1, 9} { // hours
 		sys := simtest.Load(t, fmt.Sprintf(`
 component small { fails every 30d repair %gh }

@@ -94,6 +94,9 @@ service s { needs any of pump x 3 }
 maintenance patch { takes pump every 1w for 2h }`},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "young single point of failure" && name != "mission as short as a repair" {
+				modeltest.SkipUnlessLong(t)
+			}
 			sys := simtest.Load(t, c.model)
 			exact, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{
 				Targets: []string{"s"},

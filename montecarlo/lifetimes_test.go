@@ -23,7 +23,7 @@ func TestLifetimesCalibration(t *testing.T) {
 		t.Errorf("the steady state was simulated by %v, although lives are short", r.Methods)
 	}
 	opts.Targets = nil
-	seeds := modeltest.Sample(10, 400)
+	seeds := modeltest.Sample(modeltest.Cases(3, 10), 400)
 	covered := make([]int, len(lifetimes))
 	for seed := range seeds {
 		opts.Seed = uint64(seed)

@@ -29,6 +29,9 @@ func TestRunTooLong(t *testing.T) {
 	if _, found := result.Find(model.Reliability); found || absence == nil || absence.Reason != model.RunTooLong {
 		t.Errorf("got the absence %+v, want that the reliability is absent because its runs are too long", absence)
 	}
+	if !modeltest.Long() {
+		return
+	}
 	for _, opts := range []Options{{Events: 1e5, Workers: 2}, {Events: 1e5, Resume: saved}} {
 		if again := simulate(t, sys, opts); !reflect.DeepEqual(again, r) {
 			t.Errorf("got %+v, want %+v", again, r)

@@ -131,6 +131,7 @@ func everyday(r *rand.Rand) string {
 // TestEveryday compares the simulator with the solver on random models from everyday. Intervals from few runs sometimes
 // miss a rare event, so a miss counts only if it recurs with eight times as many runs.
 func TestEveryday(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	compared := 0
 	for seed := range uint64(modeltest.Sample(modeltest.Cases(2, 3), 100)) {
 		text := everyday(rand.New(rand.NewPCG(seed, 7)))
@@ -177,7 +178,7 @@ func TestMaintained(t *testing.T) {
 			system s = q`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			opts := montecarlo.Options{Runs: modeltest.Sample(50, 100), Seed: 1, Confidence: 0.9999}
+			opts := montecarlo.Options{Runs: modeltest.Sample(modeltest.Cases(15, 50), 100), Seed: 1, Confidence: 0.9999}
 			if compared, missed := agreement(t, name+".nines", []byte(text), opts); compared == 0 || missed > 0 {
 				t.Errorf("%d of %d measures differ", missed, compared)
 			}

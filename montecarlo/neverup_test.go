@@ -19,7 +19,7 @@ func TestNeverUp(t *testing.T) {
 		b.Target("pair", b.AtLeast(1, first, second))
 		sys := b.Target("never", b.Series(first, second, b.Node(model.Node{Kind: model.Not, Children: []int{first}})))
 		for _, method := range []Method{Plain, Rare} {
-			r := simulate(t, sys, Options{Runs: 150, Seed: 1, Method: method})
+			r := simulate(t, sys, Options{Runs: modeltest.Cases(50, 150), Seed: 1, Method: method})
 			modeltest.Sound(t, sys, sys.Mission, r.Results)
 			if v, _ := r.Results[1].Find(model.Availability); v.Low != 0 || v.High > 0.1 {
 				t.Errorf("%v: got %+v, want an upper bound", r.Methods, v)

@@ -76,6 +76,9 @@ func TestOwnDetectionTimes(t *testing.T) {
 			3600*-math.Expm1(-60.0/3600) + bothDown},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "fast and slow" && name != "hang" {
+				modeltest.SkipUnlessLong(t)
+			}
 			t.Parallel()
 			solved, simulated := solvedAndSimulated(t, simtest.Load(t, common+slow+c.text))
 			r := resultNamed(t, solved, "s")
@@ -101,12 +104,13 @@ func TestOwnDetectionTimes(t *testing.T) {
 func TestPhasesWithCrewsShocksAndHours(t *testing.T) {
 	const users = "component vm { never fails }\nservice s { needs zone[1] tolerates 10m }\nservice u { needs any of zone }\n"
 	const slow = "service slow { runs vm x 2 in zone health check every 10m fall 3 }\nservice all { needs s, u, slow }\n"
-	for _, zones := range []string{
+	domains := []string{
 		"domain zone[2] { fails every 5d repair 30m }\n",
 		"domain zone[2] { fails every 10d repair 2h }\ncrew ops x 1 { repairs zone }\n",
 		"domain zone[2] { fails every 90d repair 2h }\nshock every 10d hits zone each 50% repair 1h\n",
 		"domain zone[2] { fails every 10d repair 2h during mon-fri 09:00-17:00 }\n",
-	} {
+	}
+	for _, zones := range domains[:modeltest.Cases(1, len(domains))] {
 		t.Run("", func(t *testing.T) {
 			t.Parallel()
 			beside := simulatedTogether(t, simtest.Load(t, zones+users+slow))
@@ -163,7 +167,7 @@ func TestRandomPhases(t *testing.T) {
 		"pool a { vm x 2 in zone }\nshock every 9d hits zone each 50% repair 5h\nservice s { needs a else zone[1] }",
 		"domain rack[2] in zone { never fails }\npool a { vm x 2 in rack }\nservice s { runs vm x 2 in zone needs a }",
 	}
-	for seed := range modeltest.Sample(len(users), 16*len(users)) {
+	for seed := range modeltest.Sample(modeltest.Cases(2, len(users)), 16*len(users)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(uint64(seed), 0))

@@ -60,6 +60,7 @@ var hoursBetweenFailures = regexp.MustCompile(`((?:fails|hangs|shock)(?: \w+)? e
 
 // TestRareAgreementOnPairs is like TestAgreementOnPairs, but failures are 100 times as rare. It adds inspections.
 func TestRareAgreementOnPairs(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	design := func(features ...feature) string {
 		return hoursBetweenFailures.ReplaceAllString(shopWith(features...), "${1}00h")
 	}

@@ -15,6 +15,7 @@ import (
 // interval around the solver's value. Most failovers cause no outage, so the MTTF depends on both members and on
 // which one starts.
 func TestRareFailureFromFirstMember(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for name, text := range map[string]string{
 		"good member first": `
 component good { fails every 50y repair 1h }
@@ -54,6 +55,7 @@ system s = site`,
 // with one worker and with three. The auxiliary studies share their workers' state with the other studies, and must
 // leave none of it behind.
 func TestAuxiliaryStudiesWithAnyWorkers(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	sys := simtest.Load(t, `
 component small { fails every 30d repair 1h }
 component large { fails every 30d repair 4h }

@@ -8,6 +8,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 	"nines/montecarlo/internal/simtest"
 )
 
@@ -139,6 +140,9 @@ func TestRootCausesOfDesigns(t *testing.T) {
 	}
 	for name, design := range designs {
 		t.Run(name, func(t *testing.T) {
+			if name != "inner failover" && name != "no failback" {
+				modeltest.SkipUnlessLong(t)
+			}
 			sys := simtest.Load(t, parts+design)
 			solved := sharesByLabel(solveCauses(t, sys))
 			simulated := sharesByLabel(simulateCauses(t, sys, "site", Options{Seed: 1, Runs: 24}))

@@ -32,14 +32,15 @@ func TestAgreementOnSecondNeeds(t *testing.T) {
 		component a { needs rack  needs feed  fails every 10d repair 5h }
 		component b { fails every 10d repair 5h loses data }
 		`
-	for _, text := range []string{
+	texts := []string{
 		"pool p { (a, b) }  system s = p",
 		"standby g { a, b detect 1h switch 10m }  system s = g",
 		"store g { (a, b) read 1 write 2 }",
 		"maintenance m { takes feed every 2d for 1h }  pool p { (a, b) }  system s = p",
 		"maintenance m { takes a, b every 2d for 1h }  pool p { (a, b) }  system s = p",
 		"maintenance m { takes site every 2d for 1h }  crew c x 1 { repairs a, feed }  system s = a",
-	} {
+	}
+	for _, text := range texts[:modeltest.Cases(3, len(texts))] {
 		opts := montecarlo.Options{Runs: modeltest.Sample(30, 600), Confidence: 0.9999, Seed: 1}
 		if compared, missed := agreement(t, "needs.nines", []byte(parts+text), opts); compared == 0 || missed > 0 {
 			t.Errorf("%s: %d targets differ in %d measures", text, missed, compared)
@@ -67,15 +68,16 @@ func TestDelayedRounds(t *testing.T) {
 func TestWaitAfterFailedFailover(t *testing.T) {
 	const hour, standby = 3600.0, "standby g { plc x 2 hot fails 50% }  system s = g"
 
+	runs := modeltest.Cases(60, 200)
 	// A failure in the 15 h without a repairer waits for half of them on average.
 	wantWithin(t, "component plc { mtbf 15000h mttr 1h oncall 07:00-16:00 }\n"+standby,
-		200, model.MeanOutage, (1+15./24*7.5)*hour)
+		runs, model.MeanOutage, (1+15./24*7.5)*hour)
 
 	// A repair that takes many weeks advances during 45 of the 168 hours of each.
 	wantWithin(t, "component plc { mtbf 300y mttr 450h during mon-fri 07:00-16:00 }\n"+standby,
-		200, model.MeanOutage, 1680*hour)
+		runs, model.MeanOutage, 1680*hour)
 
 	// The member is back when its domain is.
 	wantWithin(t, "domain zone[2] { fails every 1y repair 4h }\ncomponent plc in zone { mtbf 1y mttr 1h }\n"+standby,
-		200, model.MeanOutage, 2.5*hour)
+		runs, model.MeanOutage, 2.5*hour)
 }

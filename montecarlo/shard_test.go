@@ -44,12 +44,12 @@ func hopeful() (*model.System, Options) {
 // TestShards checks that merging shards in reverse order gives the same report as a single simulation.
 func TestShards(t *testing.T) {
 	never, some := hopeful()
-	runs := modeltest.Cases(133, 333)
+	runs := modeltest.Cases(70, 333)
 	for name, c := range map[string]struct {
 		sys *model.System
 		o   Options
 	}{
-		"cycles":    {microservices(), Options{Runs: modeltest.Sample(modeltest.Cases(40, 100), 300), Seed: 3}},
+		"cycles":    {microservices(), Options{Runs: modeltest.Sample(modeltest.Cases(16, 100), 300), Seed: 3}},
 		"windows":   {zones(), Options{Runs: runs, Windows: []float64{30 * day, model.Year}, Horizon: 10 * day}},
 		"coupled":   {standbys(), Options{Runs: 20, Windows: []float64{30 * day}}},
 		"few":       {pair(day, hour, 1), Options{Runs: 3}},
@@ -110,7 +110,7 @@ func TestDamagedState(t *testing.T) {
 	o := Options{Runs: 150, Windows: []float64{day}}
 	state := shards(t, pair(day, hour, 1), o, 1)[0]
 	refused := 0
-	for range 500 {
+	for range modeltest.Cases(100, 500) {
 		damaged := bytes.Clone(state)
 		damaged[r.IntN(len(state)/8)*8+r.IntN(8)] ^= byte(1 + r.IntN(255))
 		s, chosen, err := prepare(context.Background(), pair(day, hour, 1), o)
@@ -137,6 +137,9 @@ func TestResume(t *testing.T) {
 		"runs":  {microservices(), Options{Runs: modeltest.Sample(modeltest.Cases(40, 300), 1500), Seed: 3}},
 		"until": {zones(), Options{Until: 0.3, Windows: []float64{30 * day}, Horizon: 10 * day}},
 	} {
+		if name == "until" && !modeltest.Long() {
+			continue
+		}
 		want := simulate(t, c.sys, c.o)
 		stops := 0
 		for {

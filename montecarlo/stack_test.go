@@ -27,7 +27,7 @@ func TestStacks(t *testing.T) {
 			maintenance roll { takes region.shop every 1w for 4h announced }`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			opts := montecarlo.Options{Runs: modeltest.Cases(30, 100), Seed: 1, Method: montecarlo.Plain, Confidence: 0.9999}
+			opts := montecarlo.Options{Runs: modeltest.Cases(12, 100), Seed: 1, Method: montecarlo.Plain, Confidence: 0.9999}
 			if compared, missed := agreement(t, name+".nines", []byte(text), opts); compared == 0 || missed > 0 {
 				t.Errorf("%d of %d measures differ", missed, compared)
 			}

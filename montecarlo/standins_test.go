@@ -21,6 +21,9 @@ func TestHistoryStandsIn(t *testing.T) {
 		component uplink { fails every 8h repair 0.01s }
 		service s { needs site, uplink }`: inSeries(downShare(5000*model.Year, 14*day), downShare(8*hour, 0.01)),
 	} {
+		if text != replicasWithHours && !modeltest.Long() {
+			continue
+		}
 		sys := simtest.Load(t, text)
 		for seed := range uint64(modeltest.Sample(1, 10)) {
 			opts := Options{Until: 0.15, Events: 2_400_000, Seed: seed, Confidence: 0.999, Measures: []model.Measure{model.Unavailability}}
@@ -37,6 +40,7 @@ func TestHistoryStandsIn(t *testing.T) {
 // TestStandInIsReproducible checks that neither the workers nor resuming change the result, and that a history stands
 // in only on request.
 func TestStandInIsReproducible(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	sys := simtest.Load(t, replicasWithHours)
 	opts := Options{Until: 0.2, Events: 600_000, Workers: 1, Measures: []model.Measure{model.Unavailability}}
 	if simulate(t, sys, opts).Converged {

@@ -82,6 +82,7 @@ func agreesWithInterpreter(t *testing.T, name, text string, measures []model.Mea
 // TestManyServicesWaitForOneRegistry checks that rare-event simulation finds the outages in which all pods of one of
 // many services crash while the registry is down. They cause nearly all downtime, but take four failures in a row.
 func TestManyServicesWaitForOneRegistry(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const services = 20
 	text := "component registry { fails every 90d repair 3h }\n" +
 		"component pod { fails restart every 5d repair 40s  needs registry to start }\n" +

@@ -15,7 +15,7 @@ func TestStratifiedStatics(t *testing.T) {
 	const timed = "component web { fails every 30d repair 20m }\n"
 	web := downShare(30*day, 20*minute)
 	var all, missed float64
-	for _, c := range []struct {
+	cases := []struct {
 		text string
 		down float64
 	}{
@@ -28,7 +28,8 @@ func TestStratifiedStatics(t *testing.T) {
 			"component a { availability 99.99% }\ncomponent b { availability 99.5% }\nsystem s = series(all of a x 8, any of b x 2)",
 			inSeries(1-math.Pow(0.9999, 8), 25e-6),
 		},
-	} {
+	}
+	for _, c := range cases[:modeltest.Cases(2, len(cases))] {
 		sys := simtest.Load(t, c.text)
 		for seed := range uint64(modeltest.Sample(1, 40)) {
 			r := simulate(t, sys, Options{Seed: seed, Measures: []model.Measure{model.Unavailability}})
@@ -65,6 +66,7 @@ func TestBoundCountsDraws(t *testing.T) {
 
 // TestResumeSlices checks that a saved state is continued with slices only if its runs have them.
 func TestResumeSlices(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	sys := simtest.Load(t, "component a { availability 99% }\nsystem s = 2 of a x 3")
 	for _, hasSlices := range []bool{false, true} {
 		opts := Options{Until: 0.02}

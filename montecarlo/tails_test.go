@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 	"nines/montecarlo/internal/simtest"
 )
 
@@ -31,6 +32,7 @@ system s = any of db x 3`, median))
 // TestLongRepairsAlone simulates three independent, parallel components with heavy-tailed repair times. The intervals
 // of the unavailability and the outage rate must contain the closed forms, which depend only on the mean times.
 func TestLongRepairsAlone(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	for _, repair := range []string{"lognormal(mean 2h, cv 6)", "weibull(shape 0.3, mean 2h)"} {
 		sys := simtest.Load(t, "component db { fails every 998h repair "+repair+" }\nsystem s = any of db x 3")
 		r := simulate(t, sys, Options{Runs: 60, Seed: 1, Confidence: 0.999, Measures: steadyMeasures})

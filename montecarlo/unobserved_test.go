@@ -15,6 +15,7 @@ import (
 // which runs have to wait for. Rare-event simulation must then note that the failure was not observed, and the default
 // must be plain simulation.
 func TestSeldom(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	seldom := 1e6 * model.Year
 	for _, every := range []dist.Law{simtest.Sure(dist.NewWeibullMean(2, seldom)), dist.Fixed{Time: seldom}} {
 		often := simtest.ByLaw(simtest.Exponential(model.Year), dist.Fixed{Time: hour})

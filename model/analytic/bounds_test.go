@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"nines/model"
+	"nines/model/modeltest"
 	"nines/model/modeltest/sketch"
 )
 
@@ -136,7 +137,8 @@ func TestBoundsOfNothing(t *testing.T) {
 // TestBoundsOfRandom checks on random systems of all kinds that any bounds are narrow and contain the exact value.
 func TestBoundsOfRandom(t *testing.T) {
 	compared := 0
-	for seed := range uint64(400) {
+	seeds := modeltest.Cases(100, 400)
+	for seed := range uint64(seeds) {
 		d := sketch.NewRandom(seed)
 		exact := evaluate(t, &d.System, Options{LongRun: true})
 		for name, x := range exact {
@@ -155,7 +157,7 @@ func TestBoundsOfRandom(t *testing.T) {
 			}
 		}
 	}
-	if compared < 100 {
+	if compared < seeds/4 {
 		t.Errorf("only %d targets have bounds", compared)
 	}
 }

@@ -21,7 +21,7 @@ func TestBruteForce(t *testing.T) {
 	maxStates := modeltest.Cases(70, 200)
 	compared := map[model.Measure]int{}
 	models := 0
-	eachSeed(t, modeltest.Cases(8, 100), 3000, func(t *testing.T, seed uint64) {
+	eachSeed(t, modeltest.Cases(4, 100), 3000, func(t *testing.T, seed uint64) {
 		models++
 		text := randomMission(seed)
 		for !hasFewStatesUp(t, text, maxStates) {

@@ -351,7 +351,7 @@ func branch(chance float64, outcome *bool, p float64, visit func(p float64)) {
 // TestCapacities compares the availability and the time up of random services with demands and capacities with sums
 // over all states and all outcomes of a request.
 func TestCapacities(t *testing.T) {
-	for seed := range uint64(modeltest.Sample(60, 1000)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(15, 60), 1000)) {
 		m := newCallGraph(seed)
 		text := m.String()
 		sys := parse(t, text)

@@ -120,6 +120,7 @@ func TestCells(t *testing.T) {
 // cells and for stacks in the same zones. In design 59, nearly all downtime comes from a shock to both stacks. Its
 // error would be over 10 %, so it must be left to the simulator.
 func TestCellsWithTies(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	compareRandom(t, randomDesigns("DesignWithTies", modeltest.DesignWithTies, modeltest.Sample(1, 60), 59))
 }
 
@@ -261,6 +262,7 @@ system main = series(g0, g1, g2, g3)`)
 // TestBriefOutages checks that a large submodel (cell), which leaves out rare states, keeps the elections after a zone
 // failure, however short they are.
 func TestBriefOutages(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	compareCells(t, []design{{name: "Design(63)", text: modeltest.Design(63)}})
 }
 
@@ -514,7 +516,7 @@ system other = slow
 		{name: "bursts-of-repairs", more: "component f[10] { fails every 5y repair 4h }\n" +
 			"crew ops x 1 { repairs a, b, f }\nshock every 100d hits f each 100% repair 12h\nsystem t = 5 of f"},
 	}
-	for _, c := range cases {
+	for _, c := range cases[:modeltest.Cases(2, len(cases))] {
 		t.Run(c.name, func(t *testing.T) {
 			sys := parse(t, fmt.Sprintf(pairs, c.mode, c.more, c.place))
 			refs := referencesOf(t, c.name, sys)
@@ -553,6 +555,7 @@ system main = series(g, h)`}})
 // TestShockBeyondCap checks that a large submodel (cell), which keeps only states with few failures, still keeps the
 // states that one shock leads to.
 func TestShockBeyondCap(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	sys := parse(t, `
 domain zone[3] { fails every 3y repair 2h }
 component broker { fails every 300d repair 1h  fails restart every 90d repair 1m }

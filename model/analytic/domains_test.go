@@ -104,7 +104,7 @@ func TestReversals(t *testing.T) {
 // measures, the causes of downtime and the importances. Cells are submodels that are solved separately.
 func TestSharedDomains(t *testing.T) {
 	var compared, outside int
-	for seed := range uint64(modeltest.Sample(2, 100)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(1, 2), 100)) {
 		s := zoned(rand.New(rand.NewPCG(seed, 1)))
 		cache := new(Cache)
 		what := fmt.Sprint("seed ", seed)
@@ -202,6 +202,7 @@ func severalModes(seldom float64) *sketch.Builder {
 // only their likeliest states. Every value must be within 1 % and within its stated error of the value from the joint
 // chain. The unavailability of the two in series must have a range that is at most 1 % wide.
 func TestUnlikelyStates(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	s := severalModes(1)
 	small, divided := byPlan(t, &s.System, s.Targets, Options{LongRun: true, MaxStates: 1000}, inDomainsIf(s, true))
 	unlimited := Options{Measures: []model.Measure{model.Unavailability}}
@@ -223,6 +224,7 @@ func TestUnlikelyStates(t *testing.T) {
 // TestRareJointFailure checks the bounds for a target that is only down when all groups are, which is about as rare as
 // the states that a small limit leaves out. They must contain the value from the joint chain.
 func TestRareJointFailure(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	s := severalModes(300)
 	var found [2]model.Result
 	for i, maxStates := range []int{0, 300} {

@@ -12,6 +12,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 	"nines/model/modeltest/reference"
 )
 
@@ -65,7 +66,7 @@ func randomStore(seed uint64) string {
 // skipped.
 func TestDurability(t *testing.T) {
 	compared := 0
-	seeds := eachSeed(t, 20, 90, func(t *testing.T, seed uint64) {
+	seeds := eachSeed(t, modeltest.Cases(9, 20), 90, func(t *testing.T, seed uint64) {
 		sys := parse(t, randomStore(seed))
 		r := evaluateAll(t, sys, analytic.Options{Targets: []string{"s"}, Measures: []model.Measure{model.MTTDL}})[0]
 		o := newOracle(t, sys)

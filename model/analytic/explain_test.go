@@ -14,6 +14,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 	"nines/model/modeltest/reference"
 	"nines/model/modeltest/sketch"
 )
@@ -218,7 +219,7 @@ func TestCuts(t *testing.T) {
 	// Only cut sets with more simultaneous bad deploys than the interpreter models are this unlikely.
 	negligible := func(p float64) bool { return p < 1e-15 }
 	incoherent, many := 0, 0
-	seeds := eachSeed(t, 30, 150, func(t *testing.T, seed uint64) {
+	seeds := eachSeed(t, modeltest.Cases(12, 30), 150, func(t *testing.T, seed uint64) {
 		d := sketch.NewRandom(seed)
 		if d.States > 2000 {
 			t.Skip("too many states")

@@ -91,6 +91,7 @@ func TestSlowChangesOfHazard(t *testing.T) {
 // repairs and a gamma time with n times the shape. The cases cover densities that are infinite at 0, narrow peaks,
 // tiny probabilities, and missions beyond the range of the renewal equation.
 func TestRenewalsOfGammaLives(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const mean = 10 * day
 	point := []model.Measure{model.PointAvailability}
 	cases := []struct {
@@ -133,6 +134,7 @@ func TestRenewalsOfGammaLives(t *testing.T) {
 // TestUnrepairedGammaLives has components without repair, alone and with cold spares. Their total life has a gamma
 // distribution too.
 func TestUnrepairedGammaLives(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	shapes := []float64{0.3, 0.15, 0.6, 2.5, 30.5, 90.5}
 	for _, shape := range shapes[:modeltest.Cases(1, len(shapes))] {
 		for members := 1; members <= modeltest.Sample(modeltest.Cases(1, 2), 3); members++ {
@@ -184,6 +186,7 @@ func TestInspectedWeibullLives(t *testing.T) {
 // TestMeanTimeOverCalendar has so many inspected pairs in series that they have no joint chain. Each inspection renews
 // the surviving pairs, and the rest of the system is independent of them.
 func TestMeanTimeOverCalendar(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const pairs = 14
 	for _, c := range []struct {
 		name, rest string

@@ -7,6 +7,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 )
 
 // TestFixesWithoutSource explains systems without their source, as a Go program can. The solver then makes each fix in
@@ -40,6 +41,9 @@ func TestFixesWithoutSource(t *testing.T) {
 		{text: crew, change: model.HalfRepair, old: "6m  fails every 50d repair 4h", new: "3m  fails every 50d repair 2h"},
 	} {
 		t.Run(string(c.change)+" "+c.old, func(t *testing.T) {
+			if c.text != standby && (c.change == model.HalfRepair || c.change == model.Perfect) {
+				modeltest.SkipUnlessLong(t)
+			}
 			edited := evaluate(t, parse(t, strings.Replace(c.text, c.old, c.new, 1)), analytic.Options{LongRun: true})["s"]
 			want, _ := edited.Find(model.Unavailability)
 			var got []float64

@@ -48,7 +48,7 @@ func improvement(x model.Explanation, subject string, change model.Change) (mode
 // change.
 func TestImprovements(t *testing.T) {
 	compared := map[model.Change]int{}
-	seeds := modeltest.Sample(15, 60)
+	seeds := modeltest.Sample(modeltest.Cases(6, 15), 60)
 	for seed := range uint64(seeds) {
 		d := sketch.NewRandom(seed)
 		s := &d.System

@@ -215,6 +215,7 @@ let pc%[1]d = series(cpu[%[1]d], store%[1]d, memory%[1]d)
 // TestCliff checks the MTTF of 10,000 components without repair, whose reliability falls very steeply, alone and in
 // series with repaired components. The k-th of n fails at the mean time Σ 1/i, i from n-k+1 to n.
 func TestCliff(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	of := byName(t, `
 component pc { fails every 35d }
 component router { fails every 1000000y repair 1h }
@@ -291,7 +292,7 @@ func (p inspected) up(s float64) float64 {
 // given time, so the availability is the mean over time of a product.
 func TestManyDates(t *testing.T) {
 	rng := rand.New(rand.NewPCG(4, 26))
-	for range 3 {
+	for range modeltest.Cases(1, 3) {
 		months := []int{3, 12, 24, 120} // between inspections
 		var b strings.Builder
 		var parts []inspected
@@ -365,7 +366,7 @@ system whole   = series(2 of sensor, any of (first, second))`, opts)
 // that is free and works, and without one it is down for good.
 func TestSharedSpares(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 26))
-	for round := range modeltest.Sample(20, 1000) {
+	for round := range modeltest.Sample(modeltest.Cases(5, 20), 1000) {
 		places := 2 + rng.IntN(3)
 		spares := 1 + rng.IntN(2)
 		warm := float64(rng.IntN(3)) / 2
@@ -448,6 +449,7 @@ func TestSharedSpares(t *testing.T) {
 // so a pair that is still up is as good as new after each inspection. Each year therefore multiplies the reliability by
 // the same factor.
 func TestMeanByDates(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	rng := rand.New(rand.NewPCG(6, 26))
 	type pair struct{ a, b, every float64 }
 	var b strings.Builder

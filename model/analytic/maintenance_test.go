@@ -9,6 +9,7 @@ import (
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/dist"
+	"nines/model/modeltest"
 )
 
 // TestPlannedWork compares the unavailability, the outage rate and the planned downtime under six kinds of scheduled
@@ -147,9 +148,10 @@ component c { fails every 1y repair 3d }
 maintenance m { takes c every 1mo for fixed(1d) }
 `
 	ageing := regexp.MustCompile(`every (\dy) detect`).ReplaceAllString(parts, "every weibull(shape 1, mean $1) detect")
-	for _, system := range []string{
+	systems := []string{
 		"series(a)", "any of (a, b)", "2 of (a, b, c)", "not(parallel(a, c))", "mix(30% a, 70% b)", "any of (a, d)",
-	} {
+	}
+	for _, system := range systems[:modeltest.Cases(2, len(systems))] {
 		var results [2]model.Result
 		for i, text := range []string{parts, ageing} {
 			sys := parse(t, text+"system s = "+system)

@@ -7,6 +7,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 	"nines/model/modeltest/sketch"
 )
 
@@ -18,7 +19,7 @@ func TestMeasures(t *testing.T) {
 		t.Fatalf("%d models, %v", len(files), err)
 	}
 	systems := map[string]*model.System{"three standbys": &sketch.Standbys(3, true).System}
-	for _, file := range files {
+	for _, file := range files[:modeltest.Cases(3, len(files))] {
 		systems[filepath.Base(file)] = loadFile(t, filepath.Base(file))
 	}
 	for name, sys := range systems {

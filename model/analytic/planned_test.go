@@ -9,17 +9,19 @@ import (
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/markov"
+	"nines/model/modeltest"
 )
 
 // TestPlannedInGroups compares the time lost to announced maintenance of standbys and quorums with the downtime that the
 // same maintenance adds if it is not announced. The two differ by the failovers that the maintenance avoids, which is a
 // few percent here.
 func TestPlannedInGroups(t *testing.T) {
-	for _, group := range []string{
+	groups := []string{
 		"standby a { pg x 2 switch 2m }",
 		"standby a { pg x 2 switch 2m returns }",
 		"quorum a { pg x 3 elect 2m }",
-	} {
+	}
+	for _, group := range groups[:modeltest.Cases(1, len(groups))] {
 		text := "component pg { fails every 10d repair 4h }\n" + group +
 			"\nmaintenance p { takes a every 1w for 2h announced }  system s = a"
 		find := func(text string, m model.Measure) float64 {

@@ -14,7 +14,7 @@ import (
 
 // TestRandomSystems compares random structures of independent components with the reference interpreter.
 func TestRandomSystems(t *testing.T) {
-	eachSeed(t, modeltest.Cases(8, 20), 300, func(t *testing.T, seed uint64) {
+	eachSeed(t, modeltest.Cases(3, 20), 300, func(t *testing.T, seed uint64) {
 		checkLongRun(t, &sketch.NewRandom(seed).System)
 	})
 }

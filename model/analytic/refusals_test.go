@@ -29,7 +29,7 @@ var refusedServices = []string{
 // TestUnrelatedRefusal checks that a service that the solver refuses changes nothing for the others.
 func TestUnrelatedRefusal(t *testing.T) {
 	models := []string{"component vm { fails every 1d repair 1h }\nservice app { runs vm x 2 }"}
-	for seed := range modeltest.Sample(modeltest.Cases(3, 8), 60) {
+	for seed := range modeltest.Sample(modeltest.Cases(1, 8), 60) {
 		models = append(models, harshTimedModel(rand.New(rand.NewPCG(uint64(seed), 72))))
 	}
 	for _, text := range models {

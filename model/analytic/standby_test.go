@@ -8,6 +8,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 )
 
 // TestSameStandby checks that pairs of equivalent models have the same unavailability and failover rate.
@@ -89,6 +90,9 @@ standby g { 2 of (a, b, c) warm 30% detect 3h }`
 		"alike, false positives, fenced": alike(detector + "standby g { 2 of (a, b, c) detect hb switch 20m fenced }"),
 	} {
 		t.Run(name, func(t *testing.T) {
+			if strings.HasSuffix(name, "of four") || strings.HasSuffix(name, "fenced") || strings.HasPrefix(name, "a quorum") {
+				modeltest.SkipUnlessLong(t)
+			}
 			var unavailability, takeovers [2]float64
 			for i, text := range texts {
 				unavailability[i], takeovers[i] = standbyG(t, text)
@@ -145,6 +149,9 @@ standby h { (other, van) }
 require h.takeovers <= 1/y`,
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "two of four" || name == "two of two pairs" {
+				modeltest.SkipUnlessLong(t)
+			}
 			sys := parse(t, text+"\nrequire g.takeovers <= 1/y")
 			o := newOracle(t, sys)
 			measures := []model.Measure{model.Unavailability, model.Outages, model.WrongShare, model.MTTF}

@@ -8,6 +8,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 	"nines/model/modeltest/sketch"
 )
 
@@ -80,7 +81,7 @@ func struck(s *model.System, down []int) model.Snapshot {
 func TestSurvives(t *testing.T) {
 	answers := map[bool]int{}
 	partial := 0
-	for seed := range uint64(150) {
+	for seed := range uint64(modeltest.Cases(50, 150)) {
 		d := sketch.NewRandom(seed)
 		s := &d.System
 		for i, target := range s.Targets {
@@ -193,7 +194,8 @@ func TestSurvivesTakeover(t *testing.T) {
 // TestLosses compares the explained effect of losing each failure domain with the evaluation of that state.
 func TestLosses(t *testing.T) {
 	seen := 0
-	for seed := range uint64(150) {
+	seeds := modeltest.Cases(45, 150)
+	for seed := range uint64(seeds) {
 		d := sketch.NewRandom(seed)
 		s := &d.System
 		st := model.NewStructure(s)
@@ -215,7 +217,7 @@ func TestLosses(t *testing.T) {
 			}
 		}
 	}
-	if seen < 200 {
+	if seen < seeds*4/3 {
 		t.Errorf("only %d losses", seen)
 	}
 }

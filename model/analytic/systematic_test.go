@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 	"nines/model/modeltest/sketch"
 )
 
@@ -107,8 +108,12 @@ func TestEveryPair(t *testing.T) {
 	name("vote012", g.Group(model.Vote, 2, l[0], l[1], l[2]))
 	name("not1", g.Add(model.Node{Kind: model.Not, Children: []int{l[1]}}))
 	name("service", g.Service("s", 0.5, pool, l[3]))
-	for _, a := range names {
-		for _, b := range names {
+	stride := modeltest.Cases(5, 1)
+	for i, a := range names {
+		for j, b := range names {
+			if (i+j)%stride != 0 {
+				continue
+			}
 			x, y := branches[a], branches[b]
 			g.addSystem(g.Series(x, y), "series(%s, %s)", a, b)
 			g.addSystem(g.AtLeast(1, x, y), "parallel(%s, %s)", a, b)

@@ -5,6 +5,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 	"nines/model/modeltest/sketch"
 )
 
@@ -14,7 +15,7 @@ func TestLimited(t *testing.T) {
 	s := sketch.Standbys(3, true)
 	want := evaluateAll(t, &s.System, analytic.Options{Targets: []string{"both"}, At: 50})
 	last := 1.0
-	for _, states := range []int{100, 1000, 2600} {
+	for _, states := range []int{100, 1000, 2600}[:modeltest.Cases(2, 3)] {
 		got := evaluateAll(t, &s.System, analytic.Options{Targets: []string{"both"}, At: 50, MaxStates: states})
 		for i, r := range got {
 			for _, v := range r.Values {

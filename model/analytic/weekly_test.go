@@ -62,7 +62,7 @@ func TestWeeklyImportanceWithoutEffect(t *testing.T) {
 // component is the share of the downtime that is saved if it never fails.
 func TestTimedExplanations(t *testing.T) {
 	compared := 0
-	for seed := range modeltest.Sample(25, 200) {
+	for seed := range modeltest.Sample(modeltest.Cases(10, 25), 200) {
 		sys := parse(t, harshTimedModel(rand.New(rand.NewPCG(uint64(seed), 71))))
 		opts := analytic.Options{Targets: []string{"app"}, LongRun: true}
 		list, _, err := analytic.Explain(t.Context(), sys, analytic.ExplainOptions{Options: opts, Advise: true})

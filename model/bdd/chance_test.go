@@ -4,6 +4,8 @@ import (
 	"errors"
 	"math/rand/v2"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // share returns the probability of t in the state x, by summing over the values of the drawn variables.
@@ -30,7 +32,7 @@ func (t truth) share(x int, drawn []int, vars []Prob) float64 {
 
 // TestChance compares Possible and Likely with sums over all values of the drawn variables.
 func TestChance(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range uint64(modeltest.Cases(5, 20)) {
 		m := New(Options{})
 		m.Group(8)
 		b := newBench(m, 8, seed)

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"nines/model/modeltest"
 )
 
 // A sets is a family as an explicit set of bit sets. The tests compare operations on families with it.
@@ -176,11 +178,11 @@ func compareProducts(a, b float64) int {
 	return 1
 }
 
-// TestFamilies uses checkFamilies to compare the operations on 2,000 random pairs of families over 7 elements with the
+// TestFamilies uses checkFamilies to compare the operations on random pairs of families over 7 elements with the
 // same operations on explicit sets.
 func TestFamilies(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
-	for range 2000 {
+	for range modeltest.Cases(300, 2000) {
 		checkFamilies(t, randomSets(rng, 7), randomSets(rng, 7), 7)
 	}
 }
@@ -321,7 +323,8 @@ func (r *multiValued) solutions() sets {
 func TestMinimal(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	coherent := 0
-	for i := range 1500 {
+	rounds := modeltest.Cases(300, 1500)
+	for i := range rounds {
 		r := randomMultiValued(rng, 4, i%2 == 0)
 		s := NewFamilies(Options{})
 		want := r.solutions().minimal()
@@ -337,8 +340,8 @@ func TestMinimal(t *testing.T) {
 		}
 		equal(t, "paths", s.sets(s.Paths(r.m, r.f.Not(), r.choices)), r.paths())
 	}
-	if coherent < 100 || coherent > 1400 {
-		t.Errorf("%d of 1500 functions are coherent", coherent)
+	if coherent < rounds/15 || coherent > rounds*14/15 {
+		t.Errorf("%d of %d functions are coherent", coherent, rounds)
 	}
 }
 
@@ -385,7 +388,7 @@ func TestPrimes(t *testing.T) {
 	for v := range 5 {
 		choices = append(choices, Choice{Group: v, Values: []int{1, 0}})
 	}
-	for op := range 400 {
+	for op := range modeltest.Cases(80, 400) {
 		j := b.make(op)
 		s := NewFamilies(Options{})
 		equal(t, "primes", s.sets(s.Primes(b.m, j.f, choices)), j.t.primes(5))
@@ -415,7 +418,7 @@ func (t truth) primes(n int) sets {
 // TestGiven compares Given and Alike with sums over all states, including probabilities that a subtraction would lose.
 func TestGiven(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
-	for range 500 {
+	for range modeltest.Cases(100, 500) {
 		r := randomMultiValued(rng, 4, false)
 		weights, prob := r.weigh(rng)
 		got, rise := weights.Given(r.f)
@@ -517,7 +520,7 @@ func TestNetworkSets(t *testing.T) {
 		{grid(5, false), 8512, -1},
 		{grid(6, false), 1262816, -1},
 	}
-	for i, test := range tests {
+	for i, test := range tests[:modeltest.Cases(4, len(tests))] {
 		m := New(Options{})
 		up := connected(m, test.net)
 		var choices []Choice

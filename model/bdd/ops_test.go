@@ -3,12 +3,14 @@ package bdd
 import (
 	"slices"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
-// TestAllSmallFunctions builds all 65,536 functions of four variables, and checks operations on them against bitwise
+// TestAllSmallFunctions builds all functions of three or four variables, and checks operations on them against bitwise
 // operations.
 func TestAllSmallFunctions(t *testing.T) {
-	const n = 4
+	n := modeltest.Cases(3, 4)
 	m := New(Options{})
 	m.Group(n)
 	all := make([]Ref, 1<<(1<<n))

@@ -5,13 +5,15 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // TestSum compares Sum and Slopes on random tables with an enumeration of all terms.
 func TestSum(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	widest := 0
-	for round := range 50 {
+	for round := range modeltest.Cases(12, 50) {
 		n := 2 + rng.IntN(14)
 		var scopes [][]int
 		var tables [][]float64

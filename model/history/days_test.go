@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"nines/model/modeltest"
 )
 
 func readDates(t *testing.T, rows string) *History {
@@ -29,7 +31,7 @@ func fitApril(t *testing.T, h *History) *Fit {
 
 // TestDatesAddUp checks that each component loses the sum of its rows, up to a day for each date, and shares no failure.
 func TestDatesAddUp(t *testing.T) {
-	for seed := range uint64(6) {
+	for seed := range uint64(modeltest.Cases(3, 6)) {
 		random := rand.New(rand.NewPCG(seed, 152))
 		minutes := map[string]*[4]int{"press": {}, "lathe": {}}
 		rows := ""

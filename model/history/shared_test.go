@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // TestOverlapsCountOnce checks the minutes that each set of components lost together.
@@ -37,6 +39,7 @@ func TestOverlapsCountOnce(t *testing.T) {
 // TestGroups compares the fitted downtime of each component and each pair with a count of their minutes. Only the first
 // four components ever fail together.
 func TestGroups(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const minutes, related = 1_000_000, 4
 	random := rand.New(rand.NewPCG(1, 1))
 	text := "component,start,minutes\n"

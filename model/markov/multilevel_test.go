@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"math"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // modes returns the chain of n different components that share repair crews. Each cycles through up, lost, down and
@@ -40,7 +42,7 @@ func modes(t testing.TB, n, crews int) *Space[[10]uint8] {
 // 1e-50 and times of 1e50.
 func TestMultilevelAgainstElimination(t *testing.T) {
 	for name, c := range map[string]*Chain{
-		"grid":  grid(t, 40).Chain,
+		"grid":  grid(t, modeltest.Cases(25, 40)).Chain,
 		"bits":  repair{10, 1, 1e-4, 1}.bits(t).Chain,
 		"even":  repair{10, 3, 1, 1}.bits(t).Chain,
 		"modes": modes(t, 5, 1).Chain,
@@ -86,7 +88,8 @@ func compareSolvers(t *testing.T, name string, p *sojourn) {
 
 // TestLumpedAndUnlumped checks that the machine repair model has the same steady state with and without lumping.
 func TestLumpedAndUnlumped(t *testing.T) {
-	for _, r := range []repair{{12, 2, 1e-3, 1}, {12, 12, .5, 1}} {
+	models := []repair{{12, 2, 1e-3, 1}, {12, 12, .5, 1}}
+	for _, r := range models[:modeltest.Cases(1, len(models))] {
 		one, all := r.count(t, never), r.bits(t)
 		a, err := one.Steady(nil, Options{})
 		if err != nil {

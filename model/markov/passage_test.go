@@ -34,6 +34,9 @@ func TestPassageMachineRepair(t *testing.T) {
 		{repair{60, 60, 1e-3, 1}, 59, 0, 0},
 		{repair{100, 1, 1, 1e-9}, 99, 0, 0},
 	} {
+		if c.n > 20 && !modeltest.Long() { // The exact fractions are slow.
+			continue
+		}
 		sp := c.count(t, never)
 		r, err := sp.Passage(nil, sp.Where(func(d uint64) bool { return int(d) > c.spare }), Options{})
 		if err != nil {
@@ -99,7 +102,7 @@ func TestPassageClosedForms(t *testing.T) {
 // TestPassageRandom compares Passage and Passage.From on random chains with exact arithmetic.
 func TestPassageRandom(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
-	for n := range modeltest.Sample(modeltest.Cases(20, 60), 120) {
+	for n := range modeltest.Sample(modeltest.Cases(8, 60), 120) {
 		q, start := randomChain(rng, []float64{0, 3, 20, 40}[n%4])
 		target := make(Set, len(q))
 		for i := range target {

@@ -14,7 +14,7 @@ import (
 // TestTransientRandom compares both transient solvers on random chains with a high-precision matrix exponential.
 func TestTransientRandom(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
-	for n := range modeltest.Sample(modeltest.Cases(20, 50), 100) {
+	for n := range modeltest.Sample(modeltest.Cases(8, 50), 100) {
 		decades := []float64{0, 2, 10, 25}[n%4]
 		q, start := randomChain(rng, decades)
 		at := math.Pow(10, (decades+4)*(rng.Float64()-0.5))
@@ -43,7 +43,7 @@ func TestTransientRandom(t *testing.T) {
 // TestFromEach compares FromEach on random chains with a high-precision matrix exponential.
 func TestFromEach(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
-	for range 20 {
+	for range modeltest.Cases(6, 20) {
 		q, start := randomChain(rng, 2)
 		set := make(Set, len(start))
 		set[0] = true

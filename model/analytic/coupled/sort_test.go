@@ -6,6 +6,7 @@ import (
 
 	"nines/model"
 	"nines/model/markov"
+	"nines/model/modeltest"
 )
 
 // steadyMeasures returns the unavailability of the first group of c, and how often per second that group fails over.
@@ -26,7 +27,7 @@ func steadyMeasures(t *testing.T, c *Chain) (down, failovers float64) {
 // TestSymmetricStandby checks that sorting the members of a standby changes no result, by comparing the lumped chain
 // with the chain without lumping. It also checks that exchanging two members leads back to the same lumped state.
 func TestSymmetricStandby(t *testing.T) {
-	for _, text := range []string{
+	texts := []string{
 		`component n { fails every 5d repair 24h }
 		standby q { 3 of n x 4  detect 2h  switch 5h }`,
 		`component n { fails every 5d repair 24h }
@@ -34,7 +35,8 @@ func TestSymmetricStandby(t *testing.T) {
 		`component n { fails every 5d repair lognormal(mean 24h, cv 2) }
 		standby q { 2 of n x 3  detect 2h  switch 5h  fails 10% repair 1d }
 		crew ops x 1 { repairs q }`,
-	} {
+	}
+	for _, text := range texts[:modeltest.Cases(1, len(texts))] {
 		couplings, references := load(t, text+"\nsystem all = q")
 		lumped, err := Lump(couplings[0], references, markov.Options{}, false)
 		if err != nil || lumped.symmetricStandbys == nil {

@@ -77,7 +77,7 @@ func TestTemplates(t *testing.T) {
 	for _, text := range interchangeable {
 		texts = append(texts, text+"\nsystem all = q")
 	}
-	for seed := range uint64(modeltest.Sample(modeltest.Cases(2, 4), 40)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(1, 4), 40)) {
 		texts = append(texts,
 			modeltest.Random(seed, modeltest.Telling{}),
 			modeltest.DesignWithTies(seed),

@@ -34,7 +34,7 @@ func coherent(rng *rand.Rand, inputs int) (*Tree, []Literal) {
 // TestEnclose checks that the probability of a random tree lies between the bounds after every step, and that the bounds
 // meet in the end. The limit on the tables is so low that most trees take many cases.
 func TestEnclose(t *testing.T) {
-	rounds := modeltest.Sample(modeltest.Cases(30, 150), 3000)
+	rounds := modeltest.Sample(modeltest.Cases(10, 150), 3000)
 	rng := rand.New(rand.NewPCG(43, 44))
 	cases := 0
 	for round := range rounds {

@@ -12,7 +12,7 @@ import (
 // TestElimination compares the probability of random trees, and their probability given each input, with the decision
 // diagram. Inputs fail with probabilities down to 1e-12.
 func TestElimination(t *testing.T) {
-	rounds := modeltest.Sample(modeltest.Cases(100, 1000), 20_000)
+	rounds := modeltest.Sample(modeltest.Cases(30, 1000), 20_000)
 	rng := rand.New(rand.NewPCG(41, 42))
 	solved := 0
 	for round := range rounds {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/model/bdd"
+	"nines/model/modeltest"
 )
 
 // bush returns a random tree with the given number of inputs, and up to three roots. Most gates have only one parent,
@@ -93,7 +94,8 @@ func (c *Tree) alone(i int, parents []int) bool {
 func TestDiagram(t *testing.T) {
 	rng := rand.New(rand.NewPCG(27, 28))
 	cut := 0
-	for round := range 300 {
+	rounds := modeltest.Cases(60, 300)
+	for round := range rounds {
 		parts := 3 + rng.IntN(20)
 		c, roots := bush(rng, parts)
 		p := c.modularise(roots, parts)
@@ -120,7 +122,7 @@ func TestDiagram(t *testing.T) {
 			}
 		}
 	}
-	if cut < 500 {
+	if cut < rounds*5/3 {
 		t.Errorf("only %d modules", cut)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // values returns the value of each gate when input i has the value of bit i of parts.
@@ -112,7 +114,8 @@ func (d *drawing) gate(rng *rand.Rand) {
 func TestSimplify(t *testing.T) {
 	rng := rand.New(rand.NewPCG(21, 22))
 	smaller := 0
-	for round := range 4000 {
+	rounds := modeltest.Cases(800, 4000)
+	for round := range rounds {
 		d := draw(rng, 3+rng.IntN(25))
 		which := []int{len(d.literals) - 1, rng.IntN(len(d.literals)), rng.IntN(len(d.literals))}
 		roots := make([]Literal, len(which))
@@ -136,7 +139,7 @@ func TestSimplify(t *testing.T) {
 			}
 		}
 	}
-	if smaller < 500 {
+	if smaller < rounds/8 {
 		t.Errorf("only %d trees became smaller", smaller)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"nines/model/dist"
+	"nines/model/modeltest"
 )
 
 // TestSpares compares the time until all spares have failed with sums that have a closed form, in both tails.
@@ -31,6 +32,9 @@ func TestSpares(t *testing.T) {
 		{"two ways to fail", [][]dist.Law{{exp(200), exp(200)}, {exp(100)}}, 0, 100,
 			gamma(2).Survival(100), gamma(2).CDF(100)},
 	} {
+		if len(c.lives) > 2 && c.speed == 0 && !modeltest.Long() { // Nested integrals are slow.
+			continue
+		}
 		if s := NewSpares(c.lives, c.speed); s == nil {
 			t.Errorf("%s: nothing is known", c.name)
 		} else if up, down := s.At(c.at); !near(up, c.wantUp, 1e-10) || !near(down, c.wantDn, 1e-10) {

@@ -234,7 +234,7 @@ func TestRefused(t *testing.T) {
 // TestQuick checks that Decode returns within 10 seconds for each of several inputs designed to be slow, such as long
 // chains of gates and huge tokens. It ignores the results.
 func TestQuick(t *testing.T) {
-	n := modeltest.Cases(3_000, 12_000)
+	n := modeltest.Cases(500, 12_000)
 	many := func(format string) string {
 		var b strings.Builder
 		for i := range n {
@@ -248,7 +248,7 @@ func TestQuick(t *testing.T) {
 		many("E%d lambda=1;") + many("F%d fdep ENEXT E0 E1 E2;") + fmt.Sprintf("E%d lambda=1; toplevel T; T csp E0 E2;", n),
 		many("S%d csp E0 ENEXT;") + many("ENEXT lambda=1;") + "E0 lambda=1; toplevel S0;",
 		"toplevel T; T or" + many(" E%d") + ";" + many("E%d lambda=1;"),
-		strings.Repeat("A\n", maxTokens+1), strings.Repeat("/*/", n), strings.Repeat("=", n), strings.Repeat("a", 1<<24),
+		strings.Repeat("A\n", maxTokens+1), strings.Repeat("/*/", n), strings.Repeat("=", n), strings.Repeat("a", modeltest.Cases(1<<16, 1<<24)),
 	} {
 		worktest.Limit(t, text, 400, func() {
 			Decode("", []byte(text), 0)

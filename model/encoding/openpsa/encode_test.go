@@ -216,7 +216,7 @@ func targetIndex(t *testing.T, s *model.System, name string) int {
 // TestRoundTrip checks that exporting a random system and importing it again preserves its failure probability.
 func TestRoundTrip(t *testing.T) {
 	compared := 0
-	systems := modeltest.Cases(45, 150)
+	systems := modeltest.Cases(15, 150)
 	for seed := range uint64(systems) {
 		r := newSample(seed)
 		var text bytes.Buffer

@@ -136,7 +136,7 @@ func TestTruncated(t *testing.T) {
 // a formula of 990 nested negations has the right probability.
 func TestDeep(t *testing.T) {
 	var chain strings.Builder
-	gates := modeltest.Cases(10_000, 30_000)
+	gates := modeltest.Cases(3_000, 30_000)
 	for i := range gates {
 		fmt.Fprintf(&chain, `<define-gate name="g%d"><or>%s<gate name="g%d"/></or></define-gate>`, i, a, i+1)
 	}
@@ -168,7 +168,7 @@ func TestMany(t *testing.T) {
 // TestQuick checks that files designed to be slow are rejected quickly. They have many undefined names,
 // many cycles, or many lookups from deeply nested components.
 func TestQuick(t *testing.T) {
-	n := modeltest.Cases(3_000, 10_000)
+	n := modeltest.Cases(1_000, 10_000)
 	var strangers, cycles, deep strings.Builder
 	for i := range n {
 		fmt.Fprintf(&strangers, `<define-gate name="a-gate-with-a-long-name-%d"><or><gate name="b-gate-with-a-long-name-%d"/></or></define-gate>`, i, i)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/model/internal/worktest"
+	"nines/model/modeltest"
 )
 
 // TestAddresses checks the hosts that are found in settings, and that repetitive values are handled quickly.
@@ -81,7 +82,7 @@ func TestAddresses(t *testing.T) {
 	}
 	worktest.Limit(t, "long values", 100, func() {
 		for _, unit := range []string{"a://", "a=", "a,", "a:80,", "://", "@", "a.", "a://b,", "pwd=", "a b"} {
-			Addresses("ADDR", strings.Repeat(unit, maxValue/len(unit)))
+			Addresses("ADDR", strings.Repeat(unit, modeltest.Cases(maxValue/8, maxValue)/len(unit)))
 		}
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/model/internal/worktest"
+	"nines/model/modeltest"
 )
 
 // problems formats the diagnostics of a reader, one per line.
@@ -114,6 +115,9 @@ func TestHostile(t *testing.T) {
 		{"empty", "", ""},
 	}
 	for _, test := range tests {
+		if (test.name == "merges" || test.name == "dashes" || test.name == "documents") && !modeltest.Long() {
+			continue
+		}
 		worktest.Limit(t, test.name, 300, func() {
 			r := &Reader{}
 			r.Read("f", []byte(test.text))

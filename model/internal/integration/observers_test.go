@@ -10,6 +10,7 @@ import (
 	"nines/model"
 	"nines/model/analytic/renewal"
 	"nines/model/dist"
+	"nines/model/modeltest"
 )
 
 // loadZones compiles a model whose first part is a zone with the given failure, and whose targets are a pool in the
@@ -48,13 +49,14 @@ func secondsPerFault(sys *model.System, target int) (lost, failed float64) {
 // it has its members back at the same time too. A delay of under 1% may be left out.
 func TestPhasesKeepMeans(t *testing.T) {
 	settings := []string{"", "health check every 10s fall 3", "health check every 1m fall 1", "eject for 30s timeout 1e-9s"}
-	for _, failure := range []string{
+	failures := []string{
 		"fails every 9d repair 2h",
 		"fails restart every 9d repair 40s",
 		"fails every weibull(shape 2, mean 9d) repair fixed(45s)",
 		"fails silent every 9d detect 1m repair fixed(1h)",
 		"hangs every 9d for lognormal(mean 2m, cv 2)",
-	} {
+	}
+	for _, failure := range failures[:modeltest.Cases(2, len(failures))] {
 		together := loadZones(t, failure, settings...)
 		_, declared := secondsPerFault(loadZones(t, failure, ""), 0)
 		for i, s := range settings {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 	"nines/montecarlo/internal/simtest"
 )
 
@@ -98,12 +99,13 @@ func TestCountedChain(t *testing.T) {
 	const times = "detect exponential(mean 1h) switch exponential(mean 2h) "
 	const manual = "succeeds 70% else exponential(mean 3h)"
 	const oneMode = "fails every 7h repair 4h"
-	for _, text := range []string{
+	texts := []string{
 		simtest.SpareNodes(2, 4, oneMode, times+manual),
 		simtest.SpareNodes(3, 4, oneMode, times+"cold"),
 		simtest.SpareNodes(3, 3, oneMode, times),
 		simtest.SpareNodes(2, 3, oneMode+"  fails restart every 9h repair 1h", times+"warm 30%"),
-	} {
+	}
+	for _, text := range texts[:modeltest.Cases(2, len(texts))] {
 		sys := simtest.Load(t, text)
 		set := model.Couplings(sys, sys.Targets)[0]
 		want := solveRule(&Rule{Set: set}, func(s model.Joint) chainResults {

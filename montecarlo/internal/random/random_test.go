@@ -3,6 +3,8 @@ package random
 import (
 	"math"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // TestDraws checks the frequencies from an alias table by a chi-squared test with 4 degrees of freedom at the 0.1%
@@ -39,10 +41,10 @@ func TestFine(t *testing.T) {
 	var s Stream
 	s.Start(0, 0, 0)
 	s.Start(1, 2, 3)
-	const n = 2000000
+	n := float64(modeltest.Cases(500_000, 2_000_000))
 	below := map[float64]float64{0.5: 0, 1e-3: 0, 1e-5: 0}
 	least := 1.0
-	for range n {
+	for range int(n) {
 		x := s.fineUniform()
 		least = min(least, x)
 		for bound := range below {

@@ -81,7 +81,7 @@ func TestOrderStatistics(t *testing.T) {
 // TestQuantileCalibration checks the coverage of 95% intervals of quantiles for independent values, for values that are
 // correlated within a run, and for randomly censored lifetimes.
 func TestQuantileCalibration(t *testing.T) {
-	n := modeltest.Sample(150, 3000)
+	n := modeltest.Sample(modeltest.Cases(50, 150), 3000)
 	r := rand.New(rand.NewPCG(1, 2))
 	draw := map[string]func() curve{
 		"alone": func() curve {

@@ -28,7 +28,7 @@ service right { needs a tolerates 10m  needs any of (b, c) }
 func TestTurnsAreIdentical(t *testing.T) {
 	texts := []string{simultaneous}
 	for _, write := range []func(uint64) string{simtest.SolvableDesign, modeltest.DesignOnCall, modeltest.RandomTimed} {
-		for seed := range uint64(modeltest.Sample(3, 20)) {
+		for seed := range uint64(modeltest.Sample(modeltest.Cases(1, 3), 20)) {
 			texts = append(texts, write(seed))
 		}
 	}

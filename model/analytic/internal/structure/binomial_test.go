@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/model/bdd"
+	"nines/model/modeltest"
 )
 
 // TestBinomial compares both tails with sums in 2,000-bit arithmetic, for probabilities down to 1e-300.
@@ -14,6 +15,9 @@ func TestBinomial(t *testing.T) {
 		n int
 		q float64 // exact in binary, so that 1-q is too
 	}{{1, 0.25}, {10, 0x1p-40}, {10, 0.5}, {200, 0x1p-7}, {10000, 0.03125}, {10000, 0.375}, {10000, 1 - 0x1p-20}} {
+		if c.n > 200 && c.q > 0.1 && !modeltest.Long() {
+			continue
+		}
 		sums := tails(c.n, c.q)
 		for k := 0; k <= c.n; k += 1 + c.n/97 {
 			below, at, above := binomial(c.n, bdd.Prob{P: 1 - c.q, Q: c.q}, k)
