@@ -186,6 +186,7 @@ func lostWorkloads(was, now *update, headline []string) (lost []string) {
 func lostDependencies(was, now *update, headline []string, renamed map[string]string, hiding []*Question) (lost []string) {
 	had, has := was.below(headline...), now.below(headline...)
 	calls := now.importedCalls()
+	isSentinel := now.withFact(factSentinel)
 	newNames := slices.Collect(maps.Values(renamed))
 	for caller, callees := range was.importedCalls() {
 		gained := without(without(calls[caller], callees), newNames)
@@ -197,7 +198,8 @@ func lostDependencies(was, now *update, headline []string, renamed map[string]st
 			}
 			_, isInFiles := calls[callee]
 			isRetired := !isInFiles && len(gained) == 0 && !was.hasDatabase(was.below(callee), has)
-			isFound := callee == unknownDatabase && now.hasDatabase(has, had)
+			isFound := callee == unknownDatabase && now.hasDatabase(has, had) ||
+				isSentinel[callee] && slices.ContainsFunc(calls[callee], func(store string) bool { return has[store] })
 			if len(hiding) > 0 || !isAnswered && !isRetired && !isFound && renamed[callee] == "" {
 				lost = append(lost, callee)
 			}

@@ -36,6 +36,9 @@ func TestSentinelsKeepEdits(t *testing.T) {
 	top := decode("{name: REDIS_MASTER_HOST, value: main}")
 	text, changes := draft.Update([]byte(original), top)
 	checkModel(t, text, changes, []string{"Added `needs main` to web"})
+	if _, lost := draft.Compare("m.nines", []byte(original), text, []string{"web"}); len(lost) > 0 {
+		t.Errorf("the gate misses %q, although web now needs their store", lost)
+	}
 	for _, edit := range []string{"optional guard", "needs guard hits 5%"} {
 		text, changes := draft.Update([]byte(strings.Replace(original, "needs guard", edit, 1)), top)
 		checkModel(t, text, changes, []string{edit, "!`needs main` to web", "!no longer calls"})

@@ -94,7 +94,8 @@ func wholeCluster(s topology.Service, controllers *topology.Service) topology.Se
 	case spare == replicas-needed && controllers.StaysDown && !s.StaysDown: // The controllers are down for longer.
 		s.StaysDown = true
 		s.Restart = controllers.Restart
-		needed, replicas = voters-spare, voters
+		replicas = max(replicas, voters)
+		needed = replicas - spare
 	case spare == 0 && voters == controllers.Instances && s.StaysDown == controllers.StaysDown:
 		// Neither group survives a failure, and they share no member.
 		needed, replicas = needed+voters, replicas+voters

@@ -35,7 +35,8 @@ const (
 	factExternal   = "external"
 	factOptional   = "optional "
 	factNoService  = "no Service for "
-	factMember     = "with " // a service in the files that is merged into this one
+	factMember     = "with "    // a service in the files that is merged into this one
+	factSentinel   = "sentinel" // also the Source of its call to the store
 	factEntry      = "entry"
 	factNoDeploys  = "no deploys"
 )
@@ -92,6 +93,7 @@ func (d *drafter) settingsComment(s *topology.Service) string {
 		add(*f.field, f.name)
 	}
 	add(s.Entry != "", factEntry)
+	add(slices.ContainsFunc(s.Calls, func(c topology.Call) bool { return c.Source == factSentinel }), factSentinel)
 	add(!s.External && !hasDeploys(*s), factNoDeploys)
 	for _, c := range d.declaredCalls(s) {
 		add(c.Optional, factOptional+d.nameOf(c.To))
