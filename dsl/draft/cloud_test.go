@@ -9,6 +9,7 @@ import (
 	"nines/dsl/draft"
 	"nines/model/encoding/kubernetes"
 	"nines/model/encoding/topology"
+	"nines/model/modeltest"
 )
 
 // shopCloud returns a web service with a database and a queue, after a function has changed its parts.
@@ -120,6 +121,9 @@ func TestUpdateCloud(t *testing.T) {
 				t.Fatal(err)
 			}
 			checkModel(t, updated, changes, c.checks)
+			if !modeltest.Long() {
+				return
+			}
 			if again, changes, _ := draft.UpdateCloud(updated, shopCloud(c.change)); string(again) != string(updated) {
 				t.Errorf("a second update gives %v\n%s", changes, again)
 			}

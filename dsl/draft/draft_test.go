@@ -233,7 +233,7 @@ func wordsAfterRemovals(text string, changes []string) []string {
 
 // TestEdits checks that an update keeps the user's edits, and that a second update changes nothing.
 func TestEdits(t *testing.T) {
-	for seed := range uint64(modeltest.Sample(4, 200)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(1, 4), 200)) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		top := randomTopology(r)
 		text := string(draft.New(top))

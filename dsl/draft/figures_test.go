@@ -10,12 +10,16 @@ import (
 	"nines/dsl/draft"
 	"nines/model/analytic"
 	"nines/model/figures"
+	"nines/model/modeltest"
 )
 
 // TestFigures checks that the text for each catalog entry fits in 80 columns and works in a model that is evaluated.
 func TestFigures(t *testing.T) {
 	declared := regexp.MustCompile(`(?m)^(component|domain|param) (\S+)`)
-	for _, f := range figures.Known() {
+	for i, f := range figures.Known() {
+		if i%5 > 0 && !modeltest.Long() {
+			continue
+		}
 		text, wrong := draft.Figure(&f)
 		if wrong != nil {
 			t.Errorf("%s: %v", f.Key, wrong)

@@ -9,6 +9,7 @@ import (
 	"nines/dsl/draft"
 	"nines/model"
 	"nines/model/history"
+	"nines/model/modeltest"
 )
 
 // TestHistory checks that the output is a valid model for awkward component names and very little data.
@@ -29,7 +30,8 @@ func TestHistory(t *testing.T) {
 	if problems != nil {
 		t.Fatal(problems)
 	}
-	for _, o := range []history.Options{{}, {Deploys: 10}, {From: time.Date(2024, 1, 1, 0, 0, 0, 0, time.UTC)}} {
+	options := []history.Options{{}, {Deploys: 10}, {From: time.Date(2024, 1, 1, 0, 0, 0, 0, time.UTC)}}
+	for _, o := range options[:modeltest.Cases(1, len(options))] {
 		f, err := h.Fit(o)
 		if err != nil {
 			t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/dsl/draft"
+	"nines/model/modeltest"
 )
 
 // kafkaServices returns a shop and a Kafka server for each role. Server n is named kafkaN.
@@ -49,7 +50,7 @@ func TestDedicatedControllers(t *testing.T) {
 // and the controllers, whichever role its own server has.
 func TestClusterKeepsItsName(t *testing.T) {
 	original := draft.New(decodeServices(t, kafkaServices(combined, combined, combined)))
-	for _, c := range []struct {
+	cases := []struct {
 		roles []string
 		want  string
 	}{
@@ -57,11 +58,14 @@ func TestClusterKeepsItsName(t *testing.T) {
 		{roles: []string{controller, controller, controller, broker}, want: "1 of container x 1"},
 		{roles: []string{controller, controller, broker}, want: "3 of container x 3"},
 		{roles: []string{controller, controller, controller, broker, broker, broker}, want: "2 of container x 3"},
-	} {
+	}
+	for _, c := range cases[:modeltest.Cases(2, len(cases))] {
 		top := decodeServices(t, kafkaServices(c.roles...))
 		text, changes := draft.Update(original, top)
 		checkModel(t, text, changes, []string{"quorum kafka1 { " + c.want, "!Added service", "no separate quorum"})
-		unavailabilities(t, text)
+		if modeltest.Long() {
+			unavailabilities(t, text)
+		}
 		if again, changes := draft.Update(text, top); string(again) != string(text) {
 			t.Errorf("%q: the same files change the model: %q", c.roles, changes)
 		}

@@ -9,6 +9,7 @@ import (
 	"nines/model/encoding/compose"
 	"nines/model/encoding/kubernetes"
 	"nines/model/encoding/topology"
+	"nines/model/modeltest"
 )
 
 // decodeServices returns the topology of a Compose file with the given services.
@@ -37,7 +38,7 @@ func TestEditsKeepThePlaceholder(t *testing.T) {
 	if updated, _ := draft.Update([]byte(original), top); strings.Contains(string(updated), "unknown-database") {
 		t.Errorf("an unedited placeholder stays:\n%s", updated)
 	}
-	for _, edit := range [][2]string{
+	edits := [][2]string{
 		{"managed repair 1h", "managed repair 7h"},
 		{`"Unknown database"`, `"Orders"`},
 		{"component unknown-database", "# Another team runs it.\ncomponent unknown-database"},
@@ -47,7 +48,8 @@ func TestEditsKeepThePlaceholder(t *testing.T) {
 		{"(99.9% to", "(99% to"},
 		{"needs unknown-database", "optional unknown-database"},
 		{"needs unknown-database", "needs unknown-database  # outside"},
-	} {
+	}
+	for _, edit := range edits[:modeltest.Cases(3, len(edits))] {
 		edited := strings.Replace(original, edit[0], edit[1], 1)
 		updated, _ := draft.Update([]byte(edited), top)
 		for _, want := range []string{edit[1], "component unknown-database"} {

@@ -184,6 +184,9 @@ func TestTracedRequests(t *testing.T) {
 			if !strings.Contains(string(text), c.want) || len(r.requests) == 1 && excess > 0.01 {
 				t.Errorf("a share is too high by %.3f, or there is no %q, in\n%s", excess, c.want, text)
 			}
+			if !modeltest.Long() {
+				return
+			}
 			if again, changes := draft.Update(text, r.topology(t)); string(again) != string(text) {
 				t.Errorf("an update changes it: %q", changes)
 			}
@@ -264,7 +267,7 @@ func lacksShares(s topology.Service) bool {
 // TestRandomTraces checks that no entry service of a draft looks better than its traces, in a first import and in an
 // update from other traces.
 func TestRandomTraces(t *testing.T) {
-	for seed := range modeltest.Cases(3, 90) {
+	for seed := range modeltest.Cases(1, 90) {
 		random := rand.New(rand.NewPCG(uint64(seed), 141))
 		kinds := []string{"all", "none", "client"}[seed%3]
 		var text []byte
@@ -355,7 +358,9 @@ func TestUpdateOfMix(t *testing.T) {
 				t.Errorf("%s: %q is not in\n%s", c.name, change, updated)
 			}
 		}
-		unavailabilities(t, updated)
+		if modeltest.Long() {
+			unavailabilities(t, updated)
+		}
 	}
 }
 

@@ -98,7 +98,7 @@ func TestPeople(t *testing.T) {
 
 // TestKeeps makes one kind of user edit at a time to an imported model, and updates it from files with another replica
 // and another call. The result must have the expected text and exactly one import record, and the expected change must
-// be reported. Each case must also pass checkUpdate.
+// be reported. With LONG=1, each case must also pass checkUpdate.
 func TestKeeps(t *testing.T) {
 	web := func(instances int, calls ...string) *topology.Topology {
 		top := &topology.Topology{Platform: topology.Kubernetes, Services: []topology.Service{
@@ -187,7 +187,9 @@ func TestKeeps(t *testing.T) {
 		if !strings.Contains(string(next), test.want) || !slices.Contains(changes, test.says) || !hasOneRecord {
 			t.Errorf("%s: %q\n%s", test.name, changes, next)
 		}
-		checkUpdate(t, []byte(edited), web(3, "cart", "ads"))
+		if modeltest.Long() {
+			checkUpdate(t, []byte(edited), web(3, "cart", "ads"))
+		}
 	}
 }
 

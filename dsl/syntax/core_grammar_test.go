@@ -9,13 +9,15 @@ import (
 	"testing"
 
 	"github.com/alecthomas/participle/v2/ebnf"
+
+	"nines/model/modeltest"
 )
 
 // TestCoreGrammarIsParsed checks that the parser accepts random statements of the grammar in the manual.
 func TestCoreGrammarIsParsed(t *testing.T) {
 	g := readCoreGrammar(t)
 	random := rand.New(rand.NewPCG(1, 2))
-	for range 3000 {
+	for range modeltest.Cases(500, 3000) {
 		first := g.generate(g.rules["Statement"], random)
 		second := g.generate(g.rules["Statement"], random)
 		text := strings.Join(first, " ") + "\n" + strings.Join(second, " ")

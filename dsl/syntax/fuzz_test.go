@@ -8,13 +8,18 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"nines/model/modeltest"
 )
 
 // seeds adds to the corpus of f every section of the archives in testdata/print, and every invalid model in
 // testdata/errors.nines.
 func seeds(f *testing.F) {
 	files, _ := filepath.Glob("testdata/print/*.txtar")
-	for _, name := range files {
+	for i, name := range files {
+		if i%4 > 0 && !modeltest.Long() {
+			continue
+		}
 		archive, err := txtar.ParseFile(name)
 		if err != nil {
 			f.Fatal(err)
@@ -27,7 +32,10 @@ func seeds(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	for part := range strings.SplitSeq(string(broken), "---\n") {
+	for i, part := range strings.Split(string(broken), "---\n") {
+		if i%8 > 0 && !modeltest.Long() {
+			continue
+		}
 		f.Add([]byte(part))
 	}
 	for src := range onceLost {

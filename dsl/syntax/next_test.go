@@ -4,13 +4,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // TestNext calls Next on sources that break off at the cursor. It checks against a table which kind of name Next
 // expects there, and that certain keywords are offered and others are not.
 func TestNext(t *testing.T) {
 	// The keywords in some must be offered, and the keywords in none must not.
-	for _, c := range []struct{ src, names, some, none string }{
+	cases := []struct{ src, names, some, none string }{
 		{"", "", "component service system use", "fails needs"},
 		{"component ", "", "", "component fails series"},
 		{"component db ", "", "in x", "fails"},
@@ -32,7 +34,8 @@ func TestNext(t *testing.T) {
 		{"require s ", "", "survives recovers answers", "fails"},
 		{"standby db { pg x 2 backup every 6h ", "", "restore", "answers"},
 		{"service s { # needs ", "", "", "series"},
-	} {
+	}
+	for _, c := range cases[:modeltest.Cases(8, len(cases))] {
 		next := Next(c.src)
 		if next.Names != c.names {
 			t.Errorf("%q: got names %q, want %q", c.src, next.Names, c.names)

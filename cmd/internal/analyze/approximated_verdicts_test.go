@@ -27,12 +27,15 @@ func TestOnlyItsBoundOpensAVerdict(t *testing.T) {
 			MaxRatio: 1 + hoursPerMonth,
 		}
 	}
-	for _, requirement := range []string{
+	for i, requirement := range []string{
 		".availability >= 99%", ".unavailability <= 1%", ".nines >= 2", ".downtime <= 100h/y", ".outages <= 100/y",
 		".mttf >= 3d", ".mtbf >= 3d", ".mean_outage <= 9h", ".reliability(1d) >= 80%", ".downtime_cost <= 9/mo",
 		".total_cost <= 9/mo", ".cost <= 9/mo", " recovers within 9h", ".availability >= 99% in 30d with 80%",
 	} {
 		for why := model.TimeoutShares; why <= model.DeclaredLength; why++ {
+			if i > 0 && why != model.DetectionTimes && !modeltest.Long() {
+				continue
+			}
 			decide := func(hoursPerMonth float64) (model.Verdict, model.Target) {
 				a := analyzerOf(t, load.Stdin, design+requirement)
 				target := &a.System.Targets[a.System.Requirements[0].Target]

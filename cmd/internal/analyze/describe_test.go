@@ -159,6 +159,7 @@ func TestKeepOneCopy(t *testing.T) {
 
 // Rolling maintenance saves nothing until there is a second replica.
 func TestRollingMaintenanceInAPlan(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	a := analyzerOf(t, load.Stdin, `component vm { fails every 1y repair 4h }
 		service erp { runs vm  maintenance every 1mo for 2h }
 		slo erp 99.9%`)

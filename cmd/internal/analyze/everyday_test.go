@@ -11,7 +11,8 @@ import (
 
 // TestEverydayDesigns checks that the services with an SLO get a steady downtime, and the lead the steadiest.
 func TestEverydayDesigns(t *testing.T) {
-	for _, file := range []string{"clinic.nines", "grocery.nines"}[:modeltest.Cases(1, 2)] {
+	modeltest.SkipUnlessLong(t)
+	for _, file := range []string{"clinic.nines", "grocery.nines"} {
 		a := analyzerOf(t, designs+file, "")
 		found, err := a.Results(t.Context(), Question{Targets: a.Displayed(), LongRun: true})
 		if err != nil {

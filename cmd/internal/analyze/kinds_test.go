@@ -149,6 +149,7 @@ func TestPlanAddsReplicaInRegions(t *testing.T) {
 // TestPlanForWindows checks a plan for a share of good windows against a formula. Each outage of db spoils its window,
 // so exp(-30/100) = 74 % of the windows are good. Halving the repair time spoils as many.
 func TestPlanForWindows(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const text = `component db { fails every 100d repair fixed(4h) }
 service s { needs db }
 require s.availability >= 99.9% in 30d with 90%`

@@ -6,6 +6,7 @@ import (
 
 	"nines/cmd/internal/input/load"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // subjectsOf returns the sorted names of the subjects of the fixes that make a certain change.
@@ -64,6 +65,7 @@ system shop = site`), false)
 // TestSettingAfterUselessReplicas checks that a simulated model gets advice on its scheduled maintenance, although the
 // replicas of six components are credited with the downtime of the zones and so look more promising.
 func TestSettingAfterUselessReplicas(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	x := adviceOf(t, analyzerOf(t, load.Stdin, `domain az[3] { fails every 3y repair 3h }
 component broker, voter, vm { fails every 120d repair 30m }
 component manager in az[1] { fails every 45d repair 10m }

@@ -36,13 +36,14 @@ func TestYearsAgreeWithSolver(t *testing.T) {
 	const parts = "component db { fails every 120d repair 20m }\n" +
 		"component pump { fails every weibull(shape 3, mean 4y) repair 8h }\n"
 	runs := modeltest.Cases(50, 400)
-	for _, service := range []string{
+	services := []string{
 		"needs db  maintenance every 1y for 8h",
 		"needs db  maintenance every 6mo for 4h",
 		"needs pump x 20",
 		"needs pump x 10  maintenance every 2y for 20h",
 		"needs pump x 20  hours mon-fri 08:00-18:00",
-	} {
+	}
+	for _, service := range services[:modeltest.Cases(3, len(services))] {
 		a := yearAnalyzer(t, parts+"service s { "+service+" }")
 		found, err := a.Results(t.Context(), Question{Targets: []string{"s"}, LongRun: true})
 		if err != nil {
@@ -137,7 +138,7 @@ func TestYearKnowsAgeOfOutage(t *testing.T) {
 func TestYearMissesUsualMonths(t *testing.T) {
 	a := yearAnalyzer(t, "service s { fails every 60d repair 10h }\nslo s 99.9999%")
 	want := summary.YearMonths * -math.Expm1(-0.5)
-	for seed := range modeltest.Cases(6, 40) {
+	for seed := range modeltest.Cases(1, 40) {
 		a.Seed = uint64(seed)
 		year := typicalYear(t, a, "s", 81)
 		missed := 0.0

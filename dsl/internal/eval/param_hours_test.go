@@ -7,6 +7,7 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // hoursIn loads a model, and returns all the hours of the week that it uses.
@@ -42,8 +43,11 @@ func TestHoursParams(t *testing.T) {
 		"mon-fri 08:00-18:00", "mon-fri 8-18, sat 9am-1pm", "22:00-06:00", "sat-sun", "weekdays", "mon to thu",
 		"mon, wed", "daily 06:00-22:00", "24/7", "24x7",
 	}
-	for _, use := range uses {
-		for _, value := range values {
+	for i, use := range uses {
+		for j, value := range values {
+			if j%len(uses) != i && !modeltest.Long() {
+				continue
+			}
 			isAllWeek := strings.HasPrefix(value, "24")
 			var want []*model.Hours
 			if !isAllWeek {

@@ -206,6 +206,9 @@ func TestBad(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
+			if c.name == "many" {
+				modeltest.SkipUnlessLong(t)
+			}
 			got := slices.Clone(c.diagnostics)
 			if refused := slices.ContainsFunc(got, isFatal); refused == c.loads {
 				t.Errorf("refused %v, system %v", refused, c.loads)

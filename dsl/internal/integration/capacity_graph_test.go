@@ -104,7 +104,7 @@ func enumerateTiers(tiers []tier, target int) (failed, down float64) {
 func TestCapacityGraphsMatchEnumeration(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	estimates := 0
-	for range modeltest.Sample(4, 20) {
+	for range modeltest.Sample(modeltest.Cases(2, 4), 20) {
 		tiers, text := randomTiers(r)
 		sys, err := compile(text)
 		if err != nil {

@@ -116,7 +116,7 @@ func randomReplicas(r *rand.Rand, ofService bool) string {
 // TestCapacityShareRelations checks two rules on random models. A percentage capacity never raises the availability.
 // For replicas of a component, it gives the same result as the equivalent capacity and demand in requests per second.
 func TestCapacityShareRelations(t *testing.T) {
-	models := modeltest.Sample(40, 600)
+	models := modeltest.Sample(modeltest.Cases(8, 40), 600)
 	for seed := range models {
 		r := rand.New(rand.NewPCG(uint64(seed), 0))
 		ofService := seed%4 == 0

@@ -128,7 +128,7 @@ func widened(t *testing.T, text string, r model.Result, m model.Measure) model.E
 func TestNearlyEqualCopies(t *testing.T) {
 	for name, d := range twinDesigns {
 		t.Run(name, func(t *testing.T) {
-			for seed := range modeltest.Cases(2, 12) {
+			for seed := range modeltest.Cases(1, 12) {
 				r := rand.New(rand.NewPCG(uint64(seed), 1))
 				shared, twin := withChoices(d.shared, r), withChoices(d.twin, r)
 				if seed%2 == 0 {

@@ -19,6 +19,9 @@ type rewriting func(g *generator) (first, second string)
 func TestEquivalentTexts(t *testing.T) {
 	for _, r := range rewritings {
 		t.Run(r.name, func(t *testing.T) {
+			if r.name == "a count in the pool, or before its name" {
+				modeltest.SkipUnlessLong(t)
+			}
 			for seed := range modeltest.Sample(modeltest.Cases(1, 4), 60) {
 				first, second := r.texts(newGenerator(r.name, seed))
 				if problem := difference(t, first, second); problem != "" {

@@ -8,19 +8,26 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // FuzzLoad checks that Load returns a system exactly when there is no error, that the system is well formed, and that
 // every diagnostic has a documented code and a position in the text.
 func FuzzLoad(f *testing.F) {
-	for _, file := range models(f) {
+	for i, file := range models(f) {
+		if i%5 > 0 && !modeltest.Long() {
+			continue
+		}
 		src, err := os.ReadFile(file)
 		if err != nil {
 			f.Fatal(err)
 		}
 		f.Add(string(src))
 	}
-	for _, c := range badCases(f) {
+	for i, c := range badCases(f) {
+		if i%20 > 0 && !modeltest.Long() {
+			continue
+		}
 		if len(c.src) < 1<<12 && !strings.Contains(c.src, "00000]") { // huge arrays take seconds
 			f.Add(c.src)
 		}

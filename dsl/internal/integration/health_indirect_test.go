@@ -8,6 +8,7 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 const (
@@ -64,10 +65,13 @@ func TestCheckSeesDomains(t *testing.T) {
 // TestDomainFailsLikeMember checks that it makes no difference whether a failure is declared in a replica, or in a
 // domain that holds only that replica.
 func TestDomainFailsLikeMember(t *testing.T) {
-	for _, failure := range []string{"hangs every 5d for 2m", "fails every 5d repair 3m", "fails silent every 5d detect 1m repair 5m"} {
-		for _, settings := range []string{
+	for i, failure := range []string{"hangs every 5d for 2m", "fails every 5d repair 3m", "fails silent every 5d detect 1m repair 5m"} {
+		for j, settings := range []string{
 			"health check every 10s timeout 1s fall 3 rise 5", "eject for 30s retry 1 timeout 5s", "deadline 20s",
 		} {
+			if i != j && !modeltest.Long() {
+				continue
+			}
 			own := "component pod { " + failure + " }\nservice s { demand 1 rps runs 2 of pod x 3 " + settings + " }"
 			placed := "domain host[3] { " + failure + " }\ncomponent pod { never fails }\n" +
 				"service s { demand 1 rps runs 2 of pod x 3 in host " + settings + " }"
@@ -103,6 +107,9 @@ func TestStandbySeesHangs(t *testing.T) {
 		"component pod { fails silent every 100d detect fixed(9m) repair fixed(1m) }\n" +
 			"service east { runs pod }\nservice west { runs pod }\nstandby site { east, west" + check: 55,
 	} {
+		if seconds != 30 && !modeltest.Long() {
+			continue
+		}
 		checkUnavailability(t, text+"service s { needs site }", seconds/(100*inDays), 0.01)
 	}
 }

@@ -322,7 +322,7 @@ func TestOnlyCallerHasSameResult(t *testing.T) {
 		members = "service a { runs p x 1 } service b { runs p x 1 }\n"
 		want    = 900.0 / (900*50 + 100*118)
 	)
-	for _, x := range []string{
+	callees := []string{
 		"service x { runs p x 2 }",
 		"system x = 1 of p x 2",
 		"pool g { p x 2 } system x = g",
@@ -333,7 +333,8 @@ func TestOnlyCallerHasSameResult(t *testing.T) {
 		members + "standby x { a, b }",
 		members + "standby x { a, b  serves 40% for 1s }",
 		members + "system x = a else b",
-	} {
+	}
+	for _, x := range callees[:modeltest.Cases(3, len(callees))] {
 		sys, err := compile(common + x + "\nrequire x.availability >= 90%")
 		if err != nil {
 			t.Fatal(x, err)

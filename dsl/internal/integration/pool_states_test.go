@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 	"nines/montecarlo"
 )
 
@@ -138,7 +139,8 @@ func TestRetriedNeedIsRetriedCall(t *testing.T) {
 // TestDifferentLatenciesTolerated checks that the states of a pool leave rare-event simulation available.
 func TestDifferentLatenciesTolerated(t *testing.T) {
 	pool := mixedPool{failsTry: []float64{math.Exp(-1.0 / 2), math.Exp(-1.0 / 3)}}
-	for _, option := range []string{"tolerates", "recovers in"} { // a second hardly changes outages of five hours
+	options := []string{"tolerates", "recovers in"}
+	for _, option := range options[:modeltest.Cases(1, len(options))] { // a second hardly changes outages of five hours
 		sys, err := compile(withLatencies(crashes, "2s", "3s") +
 			"pool g { a, b timeout 1s }\nservice s { needs g " + option + " 1s }")
 		if err != nil {

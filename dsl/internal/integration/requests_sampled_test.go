@@ -129,7 +129,7 @@ func sampledSuccess(r *rand.Rand, tiers []sampledTier, requests float64) float64
 // which does not use the compiler.
 func TestRequestsAgainstSampler(t *testing.T) {
 	const requests = 20_000
-	for seed := range uint64(modeltest.Sample(modeltest.Cases(30, 80), 800)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(8, 80), 800)) {
 		r := rand.New(rand.NewPCG(seed, 73))
 		var tiers []sampledTier
 		for range 1 + r.IntN(3) {

@@ -9,6 +9,7 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // A model that is loaded with its own requirements has the same requirements as after a plain Load.
@@ -22,7 +23,10 @@ func TestRestatingOwnRequirements(t *testing.T) {
 	top, _ := filepath.Glob("../../../examples/*.nines")
 	nested, _ := filepath.Glob("../../../examples/*/*.nines")
 	compared := 0
-	for _, path := range append(top, nested...) {
+	for i, path := range append(top, nested...) {
+		if i%6 > 0 && !modeltest.Long() {
+			continue
+		}
 		file, err := open(".", path)
 		if err != nil {
 			t.Fatal(err)

@@ -233,7 +233,7 @@ func sameExceptPositions(a, b reflect.Value) bool {
 // TestEverySettingIsUsedOrReported changes each setting of generated models. The compiled system must change too,
 // unless a diagnostic points at the setting.
 func TestEverySettingIsUsedOrReported(t *testing.T) {
-	models := modeltest.Sample(120, 4000)
+	models := modeltest.Sample(modeltest.Cases(30, 120), 4000)
 	tested := 0
 	for seed := range models {
 		text := randomSettingsModel(seed)
@@ -305,7 +305,7 @@ func changedResult(a, b map[string]float64) string {
 
 // TestReportedSettingsHaveNoEffect changes each setting that is said to have no effect. No result may change.
 func TestReportedSettingsHaveNoEffect(t *testing.T) {
-	models := modeltest.Sample(60, 2000)
+	models := modeltest.Sample(modeltest.Cases(20, 60), 2000)
 	compared := 0
 	for seed := range models {
 		text := randomSettingsModel(seed)

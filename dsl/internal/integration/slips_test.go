@@ -9,6 +9,7 @@ import (
 	"nines/dsl"
 	"nines/dsl/syntax"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // validModels are the models into which TestSlips puts one typo at a time.
@@ -81,7 +82,10 @@ func TestSlips(t *testing.T) {
 		return known[text]
 	}
 	for _, src := range validModels {
-		for _, s := range typosOf(src) {
+		for i, s := range typosOf(src) {
+			if i%2 > 0 && !modeltest.Long() {
+				continue
+			}
 			_, list := dsl.Load("slip.nines", []byte(s.typed), dsl.Options{})
 			for _, text := range checkEdits(t, s.typed, list, dsl.Options{}) {
 				count++
@@ -91,7 +95,7 @@ func TestSlips(t *testing.T) {
 			}
 		}
 	}
-	if count < 100 {
+	if count < modeltest.Cases(50, 100) {
 		t.Errorf("%d edits", count)
 	}
 }

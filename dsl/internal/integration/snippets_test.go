@@ -309,7 +309,7 @@ func checkSnippets(t *testing.T, origins map[string]string, minimum int) {
 // TestSnippetJudgeRejectsBadSuggestions checks that judgeSnippet finds snippets invalid that do not parse, or that
 // parse but do not load. This shows that the other snippet tests can fail.
 func TestSnippetJudgeRejectsBadSuggestions(t *testing.T) {
-	for _, snippet := range []string{
+	for i, snippet := range []string{
 		"pool web { all of cell x 4 }",
 		"runs %d %s",
 		"afr 2",
@@ -324,6 +324,9 @@ func TestSnippetJudgeRejectsBadSuggestions(t *testing.T) {
 		"runs 5 of pod x 3",
 		"availability >= 99.9% with 95%",
 	} {
+		if i%8 > 0 && !modeltest.Long() {
+			continue
+		}
 		if verdict, _ := judgeSnippet(snippet); verdict != snippetInvalid {
 			t.Errorf("`%s` is accepted", snippet)
 		}

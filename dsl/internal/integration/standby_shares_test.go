@@ -9,6 +9,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 )
 
 // TestStandbyLosesSharesOfActiveMembers checks the share of requests that succeed while a failure hurts every member of a
@@ -21,7 +22,7 @@ func TestStandbyLosesSharesOfActiveMembers(t *testing.T) {
 		service c { needs r, vendor hits 20% }
 		require s survives vendor
 		`
-	for _, test := range []struct {
+	cases := []struct {
 		groups    string
 		want      float64
 		failsBack bool // System.Settled does not know that
@@ -36,7 +37,8 @@ func TestStandbyLosesSharesOfActiveMembers(t *testing.T) {
 		{groups: "standby g { a, b switch 1m returns needs vendor }", want: 0.7},
 		{groups: "standby g { 2 of (a, b, c) switch 1m needs vendor }", want: (0.7 + 0.8) / 2},
 		{groups: "standby h { a, b switch 1m } service d { needs h } standby g { c, d switch 1m }", want: 0.7},
-	} {
+	}
+	for _, test := range cases[:modeltest.Cases(6, len(cases))] {
 		for margin, status := range map[float64]model.Status{0: model.Pass, 0.01: model.Fail} {
 			sys, err := compile(fmt.Sprintf("%s%s\nservice s { needs g up at %.2f }", members, test.groups, test.want+margin))
 			if err != nil {

@@ -18,7 +18,7 @@ import (
 )
 
 // TestUse checks that an example gives the same system when another file imports it with `use`, except for the prefix
-// of its names, the title and the mission time. It tries every third example, or all of them if LONG is set.
+// of its names, the title and the mission time. It tries every ninth example, or all of them if LONG is set.
 func TestUse(t *testing.T) {
 	files, err := filepath.Glob("../../../examples/*.nines")
 	if err != nil || len(files) == 0 {
@@ -39,7 +39,7 @@ func TestUse(t *testing.T) {
 		cmpopts.IgnoreFields(model.System{}, "Title", "Mission", "MissionStated"),
 	}
 	for i, file := range files {
-		if i%3 > 0 && !modeltest.Long() {
+		if i%9 > 0 && !modeltest.Long() {
 			continue
 		}
 		text, err := os.ReadFile(file)

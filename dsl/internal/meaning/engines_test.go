@@ -24,7 +24,8 @@ func TestEnginesAgreeOnGrid(t *testing.T) {
 	seeds := modeltest.Sample(1, 24)
 	compared := 0
 	loops := 0
-	for i, r := range routings {
+	tried := routings[:modeltest.Cases(10, len(routings))]
+	for i, r := range tried {
 		for seed := range uint64(seeds) {
 			forms := r.forms()
 			text := frequent.Replace(newDesign(r, forms[int(seed)%len(forms)], rand.New(rand.NewPCG(seed, uint64(i)))))
@@ -44,7 +45,7 @@ func TestEnginesAgreeOnGrid(t *testing.T) {
 		}
 	}
 	t.Logf("compared %d designs with %d loops", compared, loops)
-	if 4*compared < 3*seeds*len(routings) || loops == 0 {
+	if 4*compared < 3*seeds*len(tried) || loops == 0 {
 		t.Errorf("compared only %d designs with %d loops", compared, loops)
 	}
 }

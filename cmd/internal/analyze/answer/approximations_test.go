@@ -110,6 +110,9 @@ func TestToleratedGroups(t *testing.T) {
 		"failback":     c + "standby g { c x 2 detect 5m switch 20m returns }\nservice plant { needs g }",
 		"and a spare":  c + "component d { fails every 500h repair 20h }\nservice plant { needs (any of c x 2) else d }\ncrew ops x 1 { repairs c }",
 	} {
+		if name != "crew" && !modeltest.Long() {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			sys := load(t, text+"\nservice cooling { needs plant tolerates 15m }")
 			targets := []string{"cooling"}

@@ -39,6 +39,7 @@ func TestSideValuesFitOneBudget(t *testing.T) {
 
 // TestFailoverRateCoverage compares the rates from short histories with the exact one.
 func TestFailoverRateCoverage(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	sys := systemFrom(budgetShop)
 	p := sys.ProtectionOf("db")
 	want := usual.solveLosses(t.Context(), sys, p)[0].Rate

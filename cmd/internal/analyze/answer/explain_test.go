@@ -11,6 +11,7 @@ import (
 	"nines/dsl"
 	"nines/dsl/edit"
 	"nines/model"
+	"nines/model/modeltest"
 	"nines/montecarlo"
 )
 
@@ -55,7 +56,7 @@ system s = any of part x 2`), dsl.Options{})
 // TestSimulatedSaving checks the saving of a change that halves a repair time, and the loss of one that doubles it.
 func TestSimulatedSaving(t *testing.T) {
 	const text, before = "component c { fails every 98h repair 2h }\nsystem s = c", 0.02
-	for _, hours := range []int{1, 4} {
+	for _, hours := range []int{1, 4}[:modeltest.Cases(1, 2)] {
 		rater := askForFixes(t, usual, text).Rater
 		l := &FixList{rater: rater, Explanation: &model.Explanation{Down: before}, solverFailed: true}
 		l.Target = rater.System.Targets[0]
@@ -108,6 +109,7 @@ func simulatedExplanation(t *testing.T, e Engines, q ExplainQuestion) model.Expl
 // TestSimulatedExplanationMatchesExact keeps the solver from explaining a model that it could solve. The simulated
 // explanation must have the same single points of failure, and intervals around the exact causes and savings.
 func TestSimulatedExplanationMatchesExact(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	q := askForFixes(t, usual, busyCrew)
 	exact := explain(t.Context(), t, usual, q.Rater.System, q).List[0]
 	simulated := simulatedExplanation(t, usual, askForFixes(t, usual, busyCrew))

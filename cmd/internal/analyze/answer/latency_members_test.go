@@ -13,6 +13,7 @@ import (
 
 // A change of 1% in one replica leaves a requirement on latency with a narrow range near its old value.
 func TestLatencyOfNearlyEqualReplicas(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const replicas = `component a { fails every 60d repair 1h answers in 100ms errors 1%% }
 		component b { fails every 60d repair 1h %s } component c { never fails answers in 20ms }
 		require s answers within 300ms with 10%%
@@ -31,7 +32,7 @@ func TestLatencyOfNearlyEqualReplicas(t *testing.T) {
 		"pool p { a, b } pool q { a, b } pool r { a, b } pool u { a, b } pool v { a, b } pool w { a, b }\n" +
 			"service s { needs p, q, r, u, v, w }",
 	}
-	for _, design := range designs[:modeltest.Cases(1, len(designs))] {
+	for _, design := range designs {
 		late := func(b string) model.Estimate {
 			v := decideLatency(t, fmt.Sprintf(replicas, b)+design, DecideOptions{Effort: SolverOnly})
 			if v.Value == nil || v.Status == model.Undecided {
@@ -51,7 +52,7 @@ func TestLatencyOfNearlyEqualReplicas(t *testing.T) {
 // The range holds the share that sampled requests give, however much the replicas differ.
 func TestLatencyOfUnequalReplicas(t *testing.T) {
 	const requests, timeout, limit = 200_000, 200, 300
-	for seed := range modeltest.Cases(2, 12) {
+	for seed := range modeltest.Cases(1, 12) {
 		r := rand.New(rand.NewPCG(uint64(seed), 3))
 		var means, errors [3]float64
 		text := "require s answers within 300ms with 99%\n"

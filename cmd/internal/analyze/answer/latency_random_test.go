@@ -170,7 +170,7 @@ func isRepeat(clause, plain string) bool {
 
 // TestAnswersWithinAgainstSampling compares random models with the requests that it sends through them.
 func TestAnswersWithinAgainstSampling(t *testing.T) {
-	models := modeltest.Sample(6, 60)
+	models := modeltest.Sample(modeltest.Cases(2, 6), 60)
 	requests := modeltest.Sample(40_000, 200_000)
 	for seed := range models {
 		d := &sampledDesign{r: rand.New(rand.NewPCG(uint64(seed), 0)), known: map[int]outcome{}}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 const (
@@ -98,7 +99,10 @@ func TestLossesMatchFormulas(t *testing.T) {
 }
 
 func TestSimulatedLossesMatchFormulas(t *testing.T) {
-	for _, c := range lossCases {
+	for i, c := range lossCases {
+		if i%3 > 0 && !modeltest.Long() {
+			continue
+		}
 		t.Run(c.name, func(t *testing.T) {
 			sys := load(t, c.text)
 			p := sys.ProtectionOf("db")

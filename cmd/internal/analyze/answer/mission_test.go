@@ -64,6 +64,7 @@ system line = series(a, b or c, d)`
 // TestReliabilityOfAgingPair checks a reliability for which the solver has only a wide range. The reference is a
 // direct simulation of the two pumps.
 func TestReliabilityOfAgingPair(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const text = `mission 5y
 component pump[2] { fails every weibull(shape 2, scale 2y) repair 3d }
 system s = any of pump`

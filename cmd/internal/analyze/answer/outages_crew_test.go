@@ -96,7 +96,8 @@ func TestCrewOutagesMatchTheChain(t *testing.T) {
 }
 
 func TestBystanderOfGroupCausesNoOutage(t *testing.T) {
-	for _, role := range []string{"service s { needs g }", "service s { needs g uses lathe }"} {
+	roles := []string{"service s { needs g }", "service s { needs g uses lathe }"}
+	for _, role := range roles[:modeltest.Cases(1, len(roles))] {
 		got := simulateNeeded(t, load(t, "component a, b, lathe { fails every 50h repair 5h }\nstandby g { a, b switch 1m }\n"+
 			"crew ops x 1 { repairs a, b, lathe }\n"+role))
 		if got["lathe"] != 0 || got["a"]+got["b"] < 0.95 {

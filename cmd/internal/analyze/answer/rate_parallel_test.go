@@ -68,6 +68,9 @@ func TestCoresShareSimulations(t *testing.T) {
 func TestNewCachesOnAnyCores(t *testing.T) {
 	shared := NewLimits()
 	for seed := range uint64(modeltest.Sample(10, 100)) { // With seed 9, they run out deep inside the histories of the domains.
+		if seed != 9 && !modeltest.Long() {
+			continue
+		}
 		sys := load(t, modeltest.DesignWithTies(seed))
 		solve := func(l Limits, steps int64) []any {
 			ctx, spent := Metered(t.Context())

@@ -33,7 +33,7 @@ func checkRecovered(t *testing.T, effort Effort, text string, limit, want, noise
 // the undetected time of a replica, or the whole fault of a domain that holds all replicas.
 func TestRecoveriesFollowRespond(t *testing.T) {
 	const draws = 100_000
-	for _, c := range []struct{ fault, settings string }{
+	cases := []struct{ fault, settings string }{
 		{fault: "fails every 600d repair 1m", settings: checked},
 		{fault: "fails every 600d repair fixed(45s)", settings: checked},
 		{fault: "fails every 600d repair uniform(20s, 2m)", settings: checked},
@@ -43,7 +43,8 @@ func TestRecoveriesFollowRespond(t *testing.T) {
 		{fault: "hangs every 600d for fixed(65s)", settings: checked + " deadline 10s"},
 		{fault: "fails every 600d repair 1m", settings: "eject for 50s demand 1 rps"},
 		{fault: "hangs every 600d for uniform(5s, 3m)", settings: "eject for 50s timeout 10s demand 1 rps"},
-	} {
+	}
+	for _, c := range cases[:modeltest.Cases(2, len(cases))] {
 		service := "\nservice s { runs pod x 3 " + c.settings + " }"
 		for _, isWhole := range []bool{false, true} {
 			text := "component pod { " + c.fault + " }" + service
@@ -90,7 +91,7 @@ func TestRecoveriesWithLateReturns(t *testing.T) {
 	const pool = `domain node { fails every 600d repair fixed(10m) }
 		component pod in node { never fails }
 		service api { runs pod x 2 ` + checked + " }\n"
-	for _, c := range []struct {
+	cases := []struct {
 		rest               string
 		limit, want, width float64 // a width of 0 means exact
 	}{
@@ -112,7 +113,8 @@ func TestRecoveriesWithLateReturns(t *testing.T) {
 			rest:  "service web { runs pod x 2 health check every 20s fall 1 rise 4 }\nservice s { needs api else web }",
 			limit: 665, want: 1.0 / 4, width: 0.02,
 		},
-	} {
+	}
+	for _, c := range cases[:modeltest.Cases(4, len(cases))] {
 		got := checkRecovered(t, Limited, pool+c.rest, c.limit, c.want, 1e-9, c.width)
 		if c.width == 0 && got.Method != model.Exact {
 			t.Errorf("%s\nthe share within %g s is %s", c.rest, c.limit, got.Method)

@@ -30,7 +30,7 @@ func randomZonedShop(seed uint64, period string) string {
 
 // TestGenerousRecoveryTime checks that a limit of a thousand repair times is met, however rare the outages are.
 func TestGenerousRecoveryTime(t *testing.T) {
-	for seed := range uint64(modeltest.Sample(modeltest.Cases(4, 24), 150)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(1, 24), 150)) {
 		text := randomZonedShop(seed, []string{"1y", "10y"}[seed%2]) + "require shop recovers within 500h"
 		sys := load(t, text)
 		engines := limitedTo(0, int64(modeltest.Cases(20_000, 200_000)))

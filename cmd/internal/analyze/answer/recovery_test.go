@@ -70,6 +70,9 @@ func TestRecoversWithin(t *testing.T) {
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
+			if test.name == "the mean passes" {
+				modeltest.SkipUnlessLong(t)
+			}
 			sys := load(t, "service shop { needs db }\n"+test.model)
 			checkShare(t, decideOne(t, sys, DecideOptions{}), test.want, test.remark)
 		})

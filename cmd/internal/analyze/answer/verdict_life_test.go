@@ -105,7 +105,8 @@ func checkLimits(t *testing.T, format string, want float64) {
 }
 
 func TestOutagesInLifeMatchTheChain(t *testing.T) {
-	for seed := range modeltest.Cases(1, modeltest.Sample(12, 200)) {
+	modeltest.SkipUnlessLong(t)
+	for seed := range modeltest.Sample(12, 200) {
 		l := randomMortalLine(uint64(seed))
 		want := l.outagesPerYear()
 		checkLimits(t, l.String()+"require s.outages <= %f/y", want)

@@ -41,6 +41,7 @@ func simulatedSearch(ctx context.Context, t *testing.T, text answer.Text, allowe
 
 // A simulated plan reaches its goal by the solver's exact result too, and its confidence interval is about right.
 func TestSimulatedPlan(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const allowed = 0.001
 	plan := simulatedSearch(t.Context(), t, crewedQuorumText(), allowed)
 	if !plan.Reached || plan.Proven || len(plan.Steps) < 2 || plan.Method() != model.Simulated {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/editor/live"
+	"nines/model/modeltest"
 )
 
 // TestFollowed checks that a watched file is read with LF line endings whether it has CRLF or LF, and that saving
@@ -55,6 +56,7 @@ func TestWatchUsedFiles(t *testing.T) {
 
 // The page warns about results that may be optimistic, as eval does.
 func TestWatchCaveats(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	caveats := map[string]string{"imported/shop": "see N232", "erasure-coding": "assumes independent failures"}
 	for name, want := range caveats {
 		f := &watchedModel{file: "../../../../examples/" + name + ".nines", used: map[string]bool{}}

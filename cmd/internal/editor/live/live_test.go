@@ -146,6 +146,7 @@ func TestSimulatedTimeToFailure(t *testing.T) {
 // The complete summary has the values of `nines eval`, even where the limits of the quick answer give only bounds.
 // Its only simulated value is behind a verdict of `nines check`.
 func TestComplete(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	// So few months miss this limit that their share is written with its interval, which is that of the baseline.
 	text := strings.Replace(example(t, "webshop"), "<= 1h/mo", "<= 90m/mo", 1)
 	s := Complete(t.Context(), request(text)).Summary

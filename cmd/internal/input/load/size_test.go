@@ -57,7 +57,9 @@ func readUsedFile(t *testing.T, name string) func([]byte) error {
 // A model that is too large is refused when it is read, so that no command parses it.
 func TestModelSize(t *testing.T) {
 	wantLimit(t, "a model", 16, readFile(t, "shop.nines"))
-	wantLimit(t, "a used model", 16, readUsedFile(t, "catalog.nines"))
+	if modeltest.Long() {
+		wantLimit(t, "a used model", 16, readUsedFile(t, "catalog.nines"))
+	}
 }
 
 func TestFileSize(t *testing.T) {

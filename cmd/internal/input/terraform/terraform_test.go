@@ -44,7 +44,7 @@ func importFiles(files []txtar.File, variables ...string) (*topology.Cloud, []mo
 }
 
 // mustImport is like importFiles, and also returns the new model. It fails the test if the model has a warning or an
-// error, or if an update from the same files changes it.
+// error. With LONG=1, an update from the same files must also leave it unchanged.
 func mustImport(t *testing.T, files []txtar.File, variables ...string) (*topology.Cloud, []byte, []model.Diagnostic) {
 	t.Helper()
 	cloud, diagnostics := importFiles(files, variables...)
@@ -59,6 +59,9 @@ func mustImport(t *testing.T, files []txtar.File, variables ...string) (*topolog
 		if _, rest, found := strings.Cut(line, "nines: ignore "); found && !isAboutDesign(rest[:len("W103")]) {
 			t.Errorf("the model hides a warning: %s", line)
 		}
+	}
+	if !modeltest.Long() { // FuzzImport is the quick test of an update.
+		return cloud, text, diagnostics
 	}
 	if again, changes, err := draft.UpdateCloud(text, cloud); string(again) != string(text) || changes != nil {
 		t.Errorf("an update from the same files gives %v, %v\n%s", err, changes, again)
@@ -362,7 +365,10 @@ func TestTypes(t *testing.T) {
 // unchanged.
 func FuzzImport(f *testing.F) {
 	names, _ := filepath.Glob("testdata/*.txtar")
-	for _, name := range names {
+	for i, name := range names {
+		if i%9 > 0 && !modeltest.Long() {
+			continue
+		}
 		archive, _ := txtar.ParseFile(name)
 		f.Add(archive.Files[0].Data)
 	}

@@ -130,7 +130,8 @@ func valid(text []byte, format string) error {
 // huge size. At other small sizes it must return ErrEmpty or a valid SVG.
 func TestEmpty(t *testing.T) {
 	for name, p := range pictures() {
-		for _, size := range [][2]float64{{1, 1}, {60, 40}, {200, 120}, {400, 300}} {
+		sizes := [][2]float64{{1, 1}, {60, 40}, {200, 120}, {400, 300}}
+		for _, size := range sizes[:modeltest.Cases(3, len(sizes))] {
 			var b bytes.Buffer
 			err := Write(&b, p, svgOptions(size[0], size[1]))
 			if err == nil {
@@ -219,7 +220,7 @@ func TestEqual(t *testing.T) {
 // subtitle.
 func TestRows(t *testing.T) {
 	const blue = `fill="#0072b2"` // the color of dots and bars
-	for n := 1; n <= 40; n++ {
+	for n := 1; n <= 40; n += modeltest.Cases(13, 1) {
 		dots, bars := rowCharts(n)
 		dots.Below = strings.Repeat("long ", n%3*30)
 		bars.Below = dots.Below

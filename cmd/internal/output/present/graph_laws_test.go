@@ -62,7 +62,7 @@ domain region[%d] {
 
 // TestDiagramLaws draws every view of random designs, with and without a failed region and a requested size.
 func TestDiagramLaws(t *testing.T) {
-	for seed := range uint64(modeltest.Sample(3, 30)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(1, 3), 30)) {
 		d := randomRegionalDesign(seed)
 		m, err := load.NewFiles(strings.NewReader(d.text)).Open(t.Context(), []string{"-"}, compiled.Variant{})
 		if err != nil {
@@ -99,7 +99,7 @@ func TestDiagramLaws(t *testing.T) {
 
 // TestFramesOfAnyGraph lays out random graphs with nested frames, cycles and many labels.
 func TestFramesOfAnyGraph(t *testing.T) {
-	for seed := range uint64(modeltest.Sample(8, 200)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(2, 8), 200)) {
 		rng := rand.New(rand.NewPCG(seed, 2))
 		frames, boxes := rng.IntN(5), 2+rng.IntN(15)
 		g := &graph.Graph{}

@@ -24,7 +24,8 @@ import (
 // TestGraphShares checks that every view accounts for all of the downtime: the shares of the nodes, and the share that
 // the caption says is not drawn.
 func TestGraphShares(t *testing.T) {
-	for _, name := range []string{"webshop", "multi-tier", "imported/shop", "money"} {
+	names := []string{"webshop", "multi-tier", "imported/shop", "money"}
+	for _, name := range names[:modeltest.Cases(1, len(names))] {
 		file := "../../../../examples/" + name + ".nines"
 		m, err := load.NewFiles(nil).Open(t.Context(), []string{file}, compiled.Variant{})
 		if err != nil {

@@ -133,6 +133,9 @@ func TestSharedDependencyIsInSeries(t *testing.T) {
 		"(c and shared) or (d and shared)":     "",
 	}
 	for east, term := range clauses {
+		if east != "shared" && east != "shared hits 20%" && !modeltest.Long() {
+			continue
+		}
 		for _, west := range []string{east, "shared", "c"}[:modeltest.Cases(1, 3)] {
 			gate := "system g = east or west"
 			if west == "shared" {

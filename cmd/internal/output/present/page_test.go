@@ -15,6 +15,7 @@ import (
 
 // TestPageOnAnyCores checks that the plan, the scenarios and the charts are the same if other cores calculate them.
 func TestPageOnAnyCores(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	const text = `param fix = 1h (30m to 2h)
 		scenario slow { fix = 2h }
 		component db { fails every 10d repair fix }
@@ -34,7 +35,7 @@ func TestPageOnAnyCores(t *testing.T) {
 		return html.String()
 	}
 	engines := []context.Context{t.Context(), answer.WithoutSolver(t.Context())}
-	for i, ctx := range engines[:modeltest.Cases(1, 2)] {
+	for i, ctx := range engines {
 		if pageOn(ctx, 1) != pageOn(ctx, 5) {
 			t.Errorf("case %d: the page on five cores differs from that on one", i)
 		}

@@ -21,7 +21,7 @@ func TestLimitsOfRanges(t *testing.T) {
 		{"require job.mttf >= 2d  require job.mttf >= 30d", "misses the requirement throughout"},
 		{"require job.availability >= goal", ""},
 	}
-	for _, c := range cases[:modeltest.Cases(3, len(cases))] {
+	for _, c := range cases[:modeltest.Cases(1, len(cases))] {
 		requirements := strings.ReplaceAll(c.requirements, "  ", "\n")
 		g := newPlotted(t, `param l = 10d (5d to 20d)
 			param goal = 99.99% (99.9% to 99.999%)
@@ -96,6 +96,7 @@ func TestCoveredLossIsNotBlamed(t *testing.T) {
 }
 
 func TestBoxesOfFailover(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	p := newPlotted(t, `component pod { fails every 20d repair 2m }
 		component pg { fails every 50d repair 1h }
 		domain region[2] {

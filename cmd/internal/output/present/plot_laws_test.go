@@ -212,7 +212,7 @@ func TestComparisonOfRedesign(t *testing.T) {
 
 // TestChartLaws checks the charts of random designs with many services, equal regions and several scenarios.
 func TestChartLaws(t *testing.T) {
-	for seed := range uint64(modeltest.Sample(2, 12)) {
+	for seed := range uint64(modeltest.Sample(modeltest.Cases(1, 2), 12)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			text, scenarios := randomOptions(5 * seed)
 			p := newPlotted(t, text, "s")

@@ -8,6 +8,7 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/chart"
+	"nines/model/modeltest"
 )
 
 const shopOnDatabase = `component pg, lb { fails every 30d repair 2h }
@@ -82,6 +83,9 @@ func TestLimitsInComparison(t *testing.T) {
 		"nines >= 2.5":          "99.684 % SLO allows 8.24 h",
 		"downtime <= 80h/y":     "",
 	} {
+		if limit != "downtime <= 2h/mo" && want != "" && !modeltest.Long() {
+			continue
+		}
 		p := newPlotted(t, "service s { availability 99% repair 1h  hours mon-fri 08:00-18:00 }\nrequire s."+limit)
 		if got := p.comparedWith(p).Bars[0].Limit.Name; got != want {
 			t.Errorf("%s: got %q, want %q", limit, got, want)

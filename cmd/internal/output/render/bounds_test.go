@@ -18,6 +18,7 @@ import (
 	"nines/cmd/internal/output/report/webpage"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // bounded returns a result whose unavailability is known to lie between low and high.
@@ -40,7 +41,7 @@ func bounded(low, high float64) model.Result {
 func TestSameDigitsEverywhere(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	spaces := regexp.MustCompile(`[\s\x{a0}]+`)
-	for range 60 {
+	for range modeltest.Cases(12, 60) {
 		low := math.Pow(10, -1-13*random.Float64())
 		r := bounded(low, min(0.9, low*(1+math.Pow(10, 1-9*random.Float64()))))
 		before := bounded(low/50, low/49)

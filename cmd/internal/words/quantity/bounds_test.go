@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // A claim is what a formatted value tells a reader: that the true value lies between two numbers. These are rationals,
@@ -158,7 +159,8 @@ func TestDigitsThatBoundsShare(t *testing.T) {
 		model.Outages,
 	}
 	single, ranges := 0, 0
-	for range 10_000 {
+	values := modeltest.Cases(1500, 10_000)
+	for range values {
 		v := randomBounds(random, measures[random.IntN(len(measures))])
 		text := Full.Shown(v)
 		c := read(t, text)
@@ -228,7 +230,7 @@ func TestDigitsThatBoundsShare(t *testing.T) {
 			}
 		}
 	}
-	if single < 2000 || ranges < 2000 {
+	if single < values/5 || ranges < values/5 {
 		t.Errorf("only %d single figures and %d ranges", single, ranges)
 	}
 }
