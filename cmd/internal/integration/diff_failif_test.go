@@ -134,7 +134,7 @@ const (
 // A gateTest is a change to a model, with the exit code of diff for a condition.
 type gateTest struct {
 	name      string
-	quick     bool // it also runs without LONG=1, as one case of each rule does
+	quick     bool // it also runs without LONG=1
 	old, new  string
 	condition string
 	flags     string
