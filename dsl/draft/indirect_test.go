@@ -41,6 +41,6 @@ func TestSentinelsKeepEdits(t *testing.T) {
 	}
 	for _, edit := range []string{"optional guard", "needs guard hits 5%"} {
 		text, changes := draft.Update([]byte(strings.Replace(original, "needs guard", edit, 1)), top)
-		checkModel(t, text, changes, []string{edit, "!`needs main` to web", "!no longer calls"})
+		checkModel(t, text, changes, []string{edit, "!`needs main` to web", "!`needs main` to guard", "!no longer calls"})
 	}
 }

@@ -328,6 +328,7 @@ func (u *update) updateService(s *topology.Service) {
 		recorded := was != nil && slices.Contains(was.calls, to)
 		switch {
 		case recorded || u.hasDependency(b, to):
+		case c.Source == factSentinel && was != nil: // An edited call to the sentinels would count both them and the store.
 		case u.bypassesEdit(name, c):
 			u.report("%s reaches %s through a dependency that you have edited. Add a direct one if requests need it.", name, to)
 		default:
