@@ -36,7 +36,6 @@ func followingMembers(t *testing.T, sys *model.System, opts Options) (*Report, [
 // TestCountedTimers simulates large standbys whose times are not exponential, once by counting their members and once
 // by following each member. The two confidence intervals of every measure must overlap.
 func TestCountedTimers(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
 	runs := modeltest.Sample(modeltest.Cases(4, 8), 1000)
 	for _, c := range []struct {
 		text   string

@@ -131,7 +131,6 @@ func TestCurvesShowNoBoundAsValue(t *testing.T) {
 
 // TestCurvesIgnoreWorkers uses rare outages, for which several workers simulate.
 func TestCurvesIgnoreWorkers(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
 	const text = "component a[3] { fails every 10y repair 1h }\nsystem s = any of a"
 	one := curveOf(t, text, model.Reliability, Options{At: 100 * hour, Workers: 1})
 	if three := curveOf(t, text, model.Reliability, Options{At: 100 * hour, Workers: 3}); !reflect.DeepEqual(one, three) {

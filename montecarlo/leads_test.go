@@ -35,7 +35,6 @@ func TestFailureBeforeMaintenance(t *testing.T) {
 // TestFailureBeforeMaintenanceInMission is TestFailureBeforeMaintenance for a mission with three rounds of maintenance.
 // The wear-out of the spare, which is negligible, keeps the steady state from standing in for the mission.
 func TestFailureBeforeMaintenanceInMission(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
 	const life, repair, work, mission = 900 * day, 40.0, 10, 98 * day
 	sys := simtest.Load(t, fmt.Sprintf(anywayPair, repair)+`
 		component spare { fails every weibull(shape 4, mean 1000y) repair 1h }
