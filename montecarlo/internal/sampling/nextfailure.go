@@ -190,6 +190,7 @@ func (x *Sampler) fireForced(module, transitionID int32, bias float64) float64 {
 			fireChance = max(fireChance, youngFailures*bias)
 		}
 		if x.Stream.Float64() >= fireChance {
+			b.hasOutlived = b.hasOutlived || x.P.oldAge.unforcedPart(relativeHazard) > oldExcess
 			return (1 - relativeHazard) / (1 - fireChance)
 		}
 		weight = relativeHazard / fireChance

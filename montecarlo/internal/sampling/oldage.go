@@ -11,6 +11,9 @@ import (
 // During a long recovery a component grows ever older, so the product of such weights would have no finite variance. But
 // a failure during such a recovery is not rare. So there, the excess of each hazard over its mean rate fires unforced.
 
+// oldExcess is the excess hazard, as a multiple of the mean rate, above which a branch gets only one negative weight.
+const oldExcess = 2
+
 // oldAge says when and how far the excess of the hazards fires unforced.
 type oldAge struct {
 	life      float64 // the shortest mean life of the wear-out failures, in seconds; 0 if there are none
