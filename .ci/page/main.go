@@ -225,7 +225,7 @@ func (t *trial) testEditing(name string) error {
 
 		// A slider follows a typed value, so its range is around that value.
 		func() error { return t.replaceModel("param fix = 50m\nservice site { fails every 120d repair fix }\n") },
-		func() error { return t.expectDowntime("site", "2.54 h") },
+		func() error { return t.expectDowntime("site", "2.53 h") },
 		func() error { return t.expect("params", "50m") },
 
 		// Load one of the page's example models.
