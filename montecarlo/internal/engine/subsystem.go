@@ -16,7 +16,7 @@ type Subsystem struct {
 	Subsystems  int     // the number of subsystems in the simulation
 	Effort      float64 // the events that it may spend on its first results
 
-	FollowsMembers bool // simulate each member of a standby, not only how many have failed (counted.go)
+	FollowsMembers bool // simulate each member of a large group, not only how many have failed (counted.go, replicas.go)
 }
 
 // Extract returns a subsystem for the given targets, which are indexes of sys.Targets. It includes their dependencies,

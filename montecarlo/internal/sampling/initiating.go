@@ -222,7 +222,7 @@ func (p *Plan) estimateCosts(first []float64) {
 		// An event costs time to evaluate the nodes above it. In a complex module, it also costs time in the module.
 		p.EventCost += first[i] * o.evaluations / evaluationsPerEvent
 		if r := p.Rules[p.Modules[o.module].Rule]; r.Set != nil {
-			p.EventCost += first[i] * engine.NewStateCost(r.Set)
+			p.EventCost += first[i] * r.ExtraCost()
 		} else if r.Counted != nil { // a large standby, whose state only counts its members
 			member := p.Parts[r.Counted.Members[0]]
 			p.EventCost += first[i] * r.Counted.ExtraCost(member.Equilibrium)
