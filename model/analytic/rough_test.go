@@ -63,3 +63,23 @@ func TestManyReplicasWithCommonCause(t *testing.T) {
 		t.Errorf("got %+v, want %g", got, want)
 	}
 }
+
+// TestOutagesOfManyReplicas checks each replica's share of the outages, although the chain fires only one of them. The
+// system needs all replicas, so every outage begins while they are all up.
+func TestOutagesOfManyReplicas(t *testing.T) {
+	const text = "component vm { fails every 10d repair 8h }\ncrew ops x 2 { repairs vm }\nsystem s = all of vm x 40"
+	x := explain(t, parse(t, text), analytic.ExplainOptions{NoCuts: true})["s"]
+	replicas := 0
+	for _, i := range x.Importance {
+		if i.Mode {
+			continue
+		}
+		replicas++
+		if math.Abs(i.Outages*40-1) > 1e-9 {
+			t.Errorf("%s starts %g of the outages, want 1/40", i.Name, i.Outages)
+		}
+	}
+	if replicas != 40 {
+		t.Errorf("got %d replicas in %+v, want 40", replicas, x.Importance)
+	}
+}

@@ -124,8 +124,8 @@ func (c *Chain) Distribute(p []float64, unlumped *Chain) []float64 {
 	lumpOf := make([]int, unlumped.Len())
 	lumpSize := make([]float64, c.Len())
 	for i := range lumpOf {
-		k, found := index[c.encodeState(unlumped.State(i))]
-		// encodeState sorts the components of a state, one class of interchangeable components at a time. Two states
+		k, found := index[c.EncodeState(unlumped.State(i))]
+		// EncodeState sorts the components of a state, one class of interchangeable components at a time. Two states
 		// of one lump can end up in different orders, and c may know only one of the two names.
 		if !found {
 			return nil

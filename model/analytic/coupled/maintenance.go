@@ -111,7 +111,7 @@ func Dates(shifts []markov.Shift, period, end float64) (dates []float64) {
 // afterCalendarEvent calls visit with the name and probability of each state that a calendar event leads to from s.
 // s may be overwritten.
 func (c *Chain) afterCalendarEvent(s model.Joint, e calendarEvent, visit func(next string, p float64)) {
-	encode := func(s model.Joint, p float64) { visit(c.encodeState(s), p) }
+	encode := func(s model.Joint, p float64) { visit(c.EncodeState(s), p) }
 	begin := func(s model.Joint, p float64) {
 		next := slices.Clone(s)
 		c.Begin(next, e.rounds)

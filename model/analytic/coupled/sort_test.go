@@ -56,7 +56,7 @@ func TestSymmetricStandby(t *testing.T) {
 			for _, unit := range units[1:] {
 				s := lumped.State(i)
 				lumped.swapUnits(s, units[0], unit)
-				if got := lumped.encodeState(s); got != name {
+				if got := lumped.EncodeState(s); got != name {
 					t.Fatalf("an exchange turns state %q into %q:\n%s", name, got, text)
 				}
 			}

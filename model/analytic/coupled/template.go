@@ -135,7 +135,7 @@ func (c *Chain) replayPhaseEnd(t *template, e *event, s model.Joint, emit func(s
 	if continues > 0 {
 		next := c.templates.scratchCopy(s)
 		next[e.word]++
-		emit(c.encodeState(next), rate*continues)
+		emit(c.EncodeState(next), rate*continues)
 	}
 	if continues < 1 {
 		c.replayFiring(t, e, s, rate*(1-continues), emit)

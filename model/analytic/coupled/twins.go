@@ -4,10 +4,14 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/internal/effort"
 )
 
 // manyTwins is the number of interchangeable components from which it pays to fire only one of them.
 const manyTwins = 32
+
+// twinEffort is the measured steps for a clock that is listed, compared with its twin, and then left out.
+const twinEffort = 200
 
 // distinctClocks returns the clocks that run in the canonical state s, for a caller that needs only the lumped
 // transitions. It overwrites c.runningClocks.
@@ -45,5 +49,6 @@ func (c *Chain) distinctClocks(s model.Joint) []model.Running {
 		}
 		distinct = append(distinct, clock)
 	}
+	effort.Spend(c.ctx, twinEffort*(len(c.runningClocks)-len(distinct)))
 	return distinct
 }

@@ -44,7 +44,7 @@ func TestDistinctClocks(t *testing.T) {
 				for _, units := range c.Symmetry {
 					c.sortUnits(exchanged, units)
 				}
-				to := c.encodeState(next)
+				to := c.EncodeState(next)
 				if !slices.Equal(next, exchanged) {
 					t.Fatalf("sorting gives %v, but exchanging components gives %v in\n%s", next, exchanged, text)
 				}

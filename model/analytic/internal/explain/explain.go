@@ -38,15 +38,16 @@ type Options struct {
 	Order int // the most events in a cut set, or 0 for no limit
 	Paths int // the number of path sets to list
 
-	CutsOnly bool                         // leave out the causes of downtime and the importance measures
-	NoCuts   bool                         // leave out the cut sets and all that follows from them
-	Advise   bool                         // also find fixes
-	Soften   bool                         // also propose to soften hard dependencies
-	Only     func(model.Improvement) bool // if not nil, selects the fixes to consider
-	Useful   Filter                       // if not nil, selects the fixes to rate
-	Workers  int                          // the number of fixes to rate at the same time
-	Text     Text                         // the source of the model; nil if there is none
-	Asked    *model.Requirement           // the requirement that fixes must help; nil means the availability
+	CutsOnly  bool                         // leave out the causes of downtime and the importance measures
+	NoCuts    bool                         // leave out the cut sets and all that follows from them
+	Advise    bool                         // also find fixes
+	FixesOnly bool                         // leave out each event's share of the outages, which no fix depends on
+	Soften    bool                         // also propose to soften hard dependencies
+	Only      func(model.Improvement) bool // if not nil, selects the fixes to consider
+	Useful    Filter                       // if not nil, selects the fixes to rate
+	Workers   int                          // the number of fixes to rate at the same time
+	Text      Text                         // the source of the model; nil if there is none
+	Asked     *model.Requirement           // the requirement that fixes must help; nil means the availability
 
 	Evaluate    Evaluator
 	FixProgress func(target string, done, all int) // may be nil
@@ -279,7 +280,7 @@ func (f *failureAnalysis) explain(static *staticModel, opts Options) model.Expla
 	t := f.target
 	x := model.Explanation{Result: t.Result, Down: f.downProbability}
 	if !opts.CutsOnly {
-		x.Importance = f.importance()
+		x.Importance = f.importance(!opts.FixesOnly)
 	}
 	if !opts.NoCuts {
 		f.addCuts(&x, static, opts)

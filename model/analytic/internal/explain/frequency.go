@@ -210,12 +210,17 @@ func (f *failureAnalysis) movesOf(b *structure.Block) (moves ratesByCause) {
 func flowsOf(g *structure.Group) *structure.Flows[causedMove] {
 	flows := new(structure.Flows[causedMove])
 	// The chain does not store causes, so generate its transitions again.
+	valueOf := make(map[string]int, len(g.Values)) // by the name of a state
+	for i, v := range g.Values {
+		valueOf[g.Chain.States[i]] = v
+	}
 	for i, from := range g.Values {
 		state := g.Chain.State(i)
-		g.Chain.Follow(state, func(clock int, next model.Joint, rate float64) {
-			// Sort brings next into the form that the lumped chain stores.
-			g.Chain.Sort(next)
-			to, _ := g.ValueIn(next)
+		g.Chain.FollowLumped(state, func(clock int, next model.Joint, rate float64) {
+			to, isInChain := valueOf[g.Chain.EncodeState(next)]
+			if !isInChain {
+				to, _ = g.ValueIn(next)
+			}
 			if to == from {
 				return
 			}

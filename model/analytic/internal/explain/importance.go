@@ -94,13 +94,17 @@ func conditional(joint, condition float64) float64 {
 }
 
 // importance returns the importance measures of every component and failure mode, the most critical component first. It
-// returns nil if the target is never down.
-func (f *failureAnalysis) importance() []model.Importance {
+// returns nil if the target is never down. The shares of outages are NaN unless countsOutages is set.
+func (f *failureAnalysis) importance(countsOutages bool) []model.Importance {
 	f.conditionOnBlocks()
 	if f.downProbability == 0 {
 		return nil
 	}
-	frequencies, total := f.frequencies()
+	var frequencies map[*structure.Block]outageFrequency
+	var total float64
+	if countsOutages {
+		frequencies, total = f.frequencies()
+	}
 	var all [][]model.Importance // each component followed by its modes
 	for _, b := range f.blocks {
 		if b.Population != nil {
@@ -203,7 +207,7 @@ func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float
 	subevents := f.subevents(b)
 	var averagedWith, averagedWithout []float64 // by subevent; nil unless they must be averaged over scenarios
 	if b.Group != nil && f.hasScenarios() {
-		averagedWith, averagedWithout = f.downGivenSubevents(b, len(subevents))
+		averagedWith, averagedWithout = f.downGivenSubevents(b)
 	}
 
 	down := f.downProbability
@@ -317,40 +321,32 @@ func complement(joint, pi []float64) []float64 {
 }
 
 // downGivenSubevents returns the probability that the target is down given each subevent of b, and given its absence.
-// b is a block of interacting components, and count is its number of subevents. Both results are averaged over the
-// scenarios.
-func (f *failureAnalysis) downGivenSubevents(b *structure.Block, count int) (with, without []float64) {
-	present := make([]conditionSums, count)
-	absent := make([]conditionSums, count)
+// b is a block of interacting components. Both results are averaged over the scenarios.
+func (f *failureAnalysis) downGivenSubevents(b *structure.Block) (with, without []float64) {
+	g := b.Group
+	inState := make([]float64, len(g.Values)) // the probability of each state of the chain
+	andDown := make([]float64, len(g.Values)) // the same, and the target is down
+	pi := make([]float64, len(b.Pi))          // these two are by value of the block
+	piAndDown := make([]float64, len(b.Pi))
 	for _, s := range f.scenarios {
 		downGivenValue := s.downGivenValue[b.First]
-		for k, e := range groupEvents(b.Group, s.StatesOf(b.Group), f.Domains) {
-			present[k].add(s.Weight, e.jointProbs, downGivenValue)
-			absent[k].add(s.Weight, complement(e.jointProbs, s.Pi(b)), downGivenValue)
+		for i, p := range s.StatesOf(g) {
+			inState[i] += s.Weight * p
+			andDown[i] += s.Weight * p * downGivenValue[g.Values[i]]
+		}
+		for v, p := range s.Pi(b) {
+			pi[v] += s.Weight * p
+			piAndDown[v] += s.Weight * p * downGivenValue[v]
 		}
 	}
-	with = make([]float64, count)
-	without = make([]float64, count)
-	for k := range count {
-		with[k] = conditional(present[k].andDown, present[k].probability)
-		without[k] = conditional(absent[k].andDown, absent[k].probability)
+	eventsAndDown := groupEvents(g, andDown, f.Domains)
+	for k, e := range groupEvents(g, inState, f.Domains) {
+		joint := eventsAndDown[k].jointProbs
+		with = append(with, conditional(process.Sum(joint), process.Sum(e.jointProbs)))
+		absentAndDown := process.Sum(complement(joint, piAndDown))
+		without = append(without, conditional(absentAndDown, process.Sum(complement(e.jointProbs, pi))))
 	}
 	return with, without
-}
-
-// conditionSums adds up two probabilities of a condition on a block over the scenarios.
-type conditionSums struct {
-	probability float64 // the condition holds
-	andDown     float64 // it holds, and the target is down
-}
-
-// add adds a scenario with the given weight. For each value of the block, joint holds its probability together with
-// the condition, and downGivenValue the probability that the target is then down.
-func (c *conditionSums) add(weight float64, joint, downGivenValue []float64) {
-	for v, p := range joint {
-		c.probability += weight * p
-		c.andDown += weight * p * downGivenValue[v]
-	}
 }
 
 // A subevent is one way in which a block can have failed. For a component with several failure modes, it is a mode. For

@@ -130,11 +130,7 @@ func (l *Solution) buildPeriodQuadrature(situation *Situation) error {
 		if err != nil {
 			return nil, err
 		}
-		vars := make([][]bdd.Prob, len(s.Times))
-		for k := range vars {
-			vars[k] = l.VarsIn(&situation.Scenarios[k])
-		}
-		return structure.Curves(l.M.Probs(functions, vars), len(vars)), nil
+		return structure.Curves(l.probsIn(situation.Scenarios, functions), len(s.Times)), nil
 	}
 	schedule, err := renewal.Refined(calendar.Period, fastest, ratio, breaks, curvesAt)
 	if err != nil {
@@ -144,8 +140,23 @@ func (l *Solution) buildPeriodQuadrature(situation *Situation) error {
 	for k := range situation.Scenarios {
 		situation.Scenarios[k].Weight = schedule.Weights[k]
 	}
-	situation.Dates, err = l.jumpsAt(situation.Blocks, dates, calendar.Period)
+	if mayBeExplained := l.Request.Budget; mayBeExplained || situation.countsOutages() {
+		situation.Dates, err = l.jumpsAt(situation.Blocks, dates, calendar.Period)
+	}
 	return err
+}
+
+// probsIn returns the probability of each of functions, by scenario. It holds the variables of only a few scenarios at a
+// time.
+func (l *Solution) probsIn(scenarios []Scenario, functions []bdd.Ref) (all [][]bdd.Prob) {
+	vars := make([][]bdd.Prob, 256)
+	for some := range slices.Chunk(scenarios, len(vars)) {
+		for k := range some {
+			vars[k] = l.fillVars(vars[k], &some[k])
+		}
+		all = append(all, l.M.Probs(functions, vars[:len(some)])...)
+	}
+	return all
 }
 
 // periodicBehaviorKey returns a key that two groups share only if they behave the same over the period. A group with

@@ -211,8 +211,11 @@ func (s *Scenario) StatesOf(g *structure.Group) []float64 {
 }
 
 // VarsIn returns the probability of each variable of the decision diagram in scenario s.
-func (l *Solution) VarsIn(s *Scenario) []bdd.Prob {
-	vars := slices.Clone(l.Average) // the probabilities in the steady state
+func (l *Solution) VarsIn(s *Scenario) []bdd.Prob { return l.fillVars(nil, s) }
+
+// fillVars is like VarsIn, and reuses the storage of vars.
+func (l *Solution) fillVars(vars []bdd.Prob, s *Scenario) []bdd.Prob {
+	vars = append(vars[:0], l.Average...) // the probabilities in the steady state
 	for b, p := range s.Processes {
 		// Encode converts the block's distribution into its variables' probabilities.
 		copy(vars[b.First:], structure.Encode(p.Pi))
@@ -228,7 +231,7 @@ type Situation struct {
 	Targets   []*structure.Target
 	Blocks    []*structure.Block // the blocks that depend on the scenario; nil if there is only one scenario
 	Scenarios []Scenario
-	Dates     [][]Jump // for each date of the calendar, the state changes that it causes
+	Dates     [][]Jump // for each date of the calendar, the state changes that it causes; nil if no outages or causes are wanted
 
 	means   []scenarioMeans // by target
 	weights []*bdd.Weights  // by scenario; nil until WeightsOf is called
@@ -260,7 +263,11 @@ func (l *Solution) scenarioWeights(situation *Situation) (w *bdd.Weights, set fu
 	// w caches a probability for each node of the diagram. The nodes below the last of situation.Blocks are the same in
 	// all scenarios, so Change can keep their probabilities. A block's position is First, its first variable.
 	last := slices.MaxFunc(situation.Blocks, func(a, b *structure.Block) int { return a.First - b.First })
-	return w, func(s *Scenario) { w.Change(l.VarsIn(s), last.First) }
+	var vars []bdd.Prob
+	return w, func(s *Scenario) {
+		vars = l.fillVars(vars, s)
+		w.Change(vars, last.First)
+	}
 }
 
 // WeightsOf returns, for each of situation.Scenarios, the weights that give the probability of any function of the
