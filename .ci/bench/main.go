@@ -29,6 +29,7 @@ const killAfter = 2 * time.Minute
 
 func main() {
 	log.SetFlags(0)
+	maps.Copy(families, replicaFamilies)
 	args := os.Args[1:]
 	switch {
 	case len(args) == 3 && args[0] == "model" && families[args[1]] != nil:

@@ -8,9 +8,10 @@ import (
 
 // tables has the function that measures and prints each table.
 var tables = map[string]func(bench){
-	"designs": designsTable,
-	"large":   largeTable,
-	"scaling": scalingTable,
+	"designs":  designsTable,
+	"large":    largeTable,
+	"replicas": replicasTable,
+	"scaling":  scalingTable,
 }
 
 // printRow prints one row of a table.
