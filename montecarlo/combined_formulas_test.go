@@ -184,7 +184,7 @@ func TestFailoverIgnoresChecksOfPools(t *testing.T) {
 		standby ab { a, b detect 20s switch 10s }
 		system s = ab`,
 	}
-	for _, design := range designs[:modeltest.Cases(1, len(designs))] {
+	for t, design := range modeltest.Rows(t, 1, designs) {
 		want := solved(t, common+design, model.Unavailability).Value
 		wantSolved(t, common+design+pool, model.Unavailability, want, 0.01)
 		wantWithin(t, common+design+pool, modeltest.Cases(15, 40), model.Unavailability, want)

@@ -41,7 +41,7 @@ func TestRareFailovers(t *testing.T) {
 		{"working hours", simtest.TwoSites(night, night, 3), "site", Auto, badDeploys(0.5)},
 		{"unequal rates", simtest.TwoSites(quick, slow, 3), "site", Plain, badDeploys(eastRate / (eastRate + westRate))},
 	}
-	for _, c := range cases[:modeltest.Cases(1, len(cases))] {
+	for t, c := range modeltest.Rows(t, 1, cases) {
 		t.Run(c.name, func(t *testing.T) {
 			r := simulate(t, simtest.Load(t, c.text), Options{
 				Runs:       32,

@@ -110,8 +110,9 @@ func TestPhasesWithCrewsShocksAndHours(t *testing.T) {
 		"domain zone[2] { fails every 90d repair 2h }\nshock every 10d hits zone each 50% repair 1h\n",
 		"domain zone[2] { fails every 10d repair 2h during mon-fri 09:00-17:00 }\n",
 	}
-	for _, zones := range domains[:modeltest.Cases(1, len(domains))] {
+	for i, zones := range domains {
 		t.Run("", func(t *testing.T) {
+			modeltest.SkipRow(t, 1, i)
 			t.Parallel()
 			beside := simulatedTogether(t, simtest.Load(t, zones+users+slow))
 			for _, r := range simulatedTogether(t, simtest.Load(t, zones+users)) {

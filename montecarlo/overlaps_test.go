@@ -92,7 +92,7 @@ var overlapCases = []overlapCase{
 // TestForcedOverlaps checks that histories see rare overlaps, and that their intervals hold the exact downtime.
 func TestForcedOverlaps(t *testing.T) {
 	var all, missed float64
-	for _, c := range overlapCases[:modeltest.Cases(3, len(overlapCases))] {
+	for t, c := range modeltest.Rows(t, 3, overlapCases) {
 		want := c.down
 		if want == 0 {
 			want, _ = solved(t, simtest.Load(t, c.core), "core", model.Unavailability)

@@ -37,7 +37,7 @@ func beginShop(ctx context.Context, t *testing.T, workers int) *recorder {
 // TestRelay checks that a relay has the same statistics as a single timeline, and the same causes on any number of cores.
 func TestRelay(t *testing.T) {
 	var all []*recorder
-	for _, workers := range []int{0, 1, 2, 16}[:modeltest.Cases(3, 4)] {
+	for t, workers := range modeltest.Rows(t, 3, []int{0, 1, 2, 16}) {
 		r := beginShop(t.Context(), t, workers)
 		if err := errors.Join(r.grow(), r.grow()); err != nil {
 			t.Fatal(err)

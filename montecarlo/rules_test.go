@@ -40,7 +40,7 @@ func TestAgreementOnSecondNeeds(t *testing.T) {
 		"maintenance m { takes a, b every 2d for 1h }  pool p { (a, b) }  system s = p",
 		"maintenance m { takes site every 2d for 1h }  crew c x 1 { repairs a, feed }  system s = a",
 	}
-	for _, text := range texts[:modeltest.Cases(3, len(texts))] {
+	for t, text := range modeltest.Rows(t, 3, texts) {
 		opts := montecarlo.Options{Runs: modeltest.Sample(30, 600), Confidence: 0.9999, Seed: 1}
 		if compared, missed := agreement(t, "needs.nines", []byte(parts+text), opts); compared == 0 || missed > 0 {
 			t.Errorf("%s: %d targets differ in %d measures", text, missed, compared)

@@ -56,7 +56,7 @@ func TestShards(t *testing.T) {
 		"some give": {never, some},
 	} {
 		want := simulate(t, c.sys, c.o)
-		for _, n := range []int{3, 10, 1, 2}[:modeltest.Cases(1, 4)] {
+		for t, n := range modeltest.Rows(t, 1, []int{3, 10, 1, 2}) {
 			states := shards(t, c.sys, c.o, n)
 			slices.Reverse(states)
 			got, err := Merge(context.Background(), c.sys, c.o, states)

@@ -52,7 +52,8 @@ func TestStandInIsReproducible(t *testing.T) {
 	want := simulate(t, sys, opts)
 	opts.Save = nil
 	opts.Workers = 3
-	for _, opts.Resume = range [][]byte{states[0], states[len(states)-1], nil}[:modeltest.Cases(2, 3)] {
+	for t, state := range modeltest.Rows(t, 2, [][]byte{states[0], states[len(states)-1], nil}) {
+		opts.Resume = state
 		if got := simulate(t, sys, opts); !got.Converged || !reflect.DeepEqual(got, want) {
 			t.Errorf("converged is %v; got %+v, want %+v", got.Converged, got.Results[0].Values, want.Results[0].Values)
 		}

@@ -29,7 +29,7 @@ func TestStratifiedStatics(t *testing.T) {
 			inSeries(1-math.Pow(0.9999, 8), 25e-6),
 		},
 	}
-	for _, c := range cases[:modeltest.Cases(2, len(cases))] {
+	for t, c := range modeltest.Rows(t, 2, cases) {
 		sys := simtest.Load(t, c.text)
 		for seed := range uint64(modeltest.Sample(1, 40)) {
 			r := simulate(t, sys, Options{Seed: seed, Measures: []model.Measure{model.Unavailability}})

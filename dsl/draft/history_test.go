@@ -31,7 +31,7 @@ func TestHistory(t *testing.T) {
 		t.Fatal(problems)
 	}
 	options := []history.Options{{}, {Deploys: 10}, {From: time.Date(2024, 1, 1, 0, 0, 0, 0, time.UTC)}}
-	for _, o := range options[:modeltest.Cases(1, len(options))] {
+	for t, o := range modeltest.Rows(t, 1, options) {
 		f, err := h.Fit(o)
 		if err != nil {
 			t.Fatal(err)

@@ -59,7 +59,7 @@ func TestClusterKeepsItsName(t *testing.T) {
 		{roles: []string{controller, controller, broker}, want: "3 of container x 3"},
 		{roles: []string{controller, controller, controller, broker, broker, broker}, want: "2 of container x 3"},
 	}
-	for _, c := range cases[:modeltest.Cases(2, len(cases))] {
+	for t, c := range modeltest.Rows(t, 2, cases) {
 		top := decodeServices(t, kafkaServices(c.roles...))
 		text, changes := draft.Update(original, top)
 		checkModel(t, text, changes, []string{"quorum kafka1 { " + c.want, "!Added service", "no separate quorum"})

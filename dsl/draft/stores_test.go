@@ -49,7 +49,7 @@ func TestEditsKeepThePlaceholder(t *testing.T) {
 		{"needs unknown-database", "optional unknown-database"},
 		{"needs unknown-database", "needs unknown-database  # outside"},
 	}
-	for _, edit := range edits[:modeltest.Cases(3, len(edits))] {
+	for t, edit := range modeltest.Rows(t, 3, edits) {
 		edited := strings.Replace(original, edit[0], edit[1], 1)
 		updated, _ := draft.Update([]byte(edited), top)
 		for _, want := range []string{edit[1], "component unknown-database"} {

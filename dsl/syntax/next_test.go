@@ -35,7 +35,7 @@ func TestNext(t *testing.T) {
 		{"standby db { pg x 2 backup every 6h ", "", "restore", "answers"},
 		{"service s { # needs ", "", "", "series"},
 	}
-	for _, c := range cases[:modeltest.Cases(8, len(cases))] {
+	for t, c := range modeltest.Rows(t, 8, cases) {
 		next := Next(c.src)
 		if next.Names != c.names {
 			t.Errorf("%q: got names %q, want %q", c.src, next.Names, c.names)

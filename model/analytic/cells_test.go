@@ -516,7 +516,7 @@ system other = slow
 		{name: "bursts-of-repairs", more: "component f[10] { fails every 5y repair 4h }\n" +
 			"crew ops x 1 { repairs a, b, f }\nshock every 100d hits f each 100% repair 12h\nsystem t = 5 of f"},
 	}
-	for _, c := range cases[:modeltest.Cases(2, len(cases))] {
+	for t, c := range modeltest.Rows(t, 2, cases) {
 		t.Run(c.name, func(t *testing.T) {
 			sys := parse(t, fmt.Sprintf(pairs, c.mode, c.more, c.place))
 			refs := referencesOf(t, c.name, sys)

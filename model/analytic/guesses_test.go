@@ -107,7 +107,7 @@ func TestRenewalsOfGammaLives(t *testing.T) {
 		{shape: 2.5, repair: 1, lives: 41, required: point},
 		{shape: 60.5, repair: 1, lives: 41},
 	}
-	for _, c := range cases[:modeltest.Cases(1, len(cases))] {
+	for t, c := range modeltest.Rows(t, 1, cases) {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
 			mission := c.lives * mean
 			var failures, down float64
@@ -136,7 +136,7 @@ func TestRenewalsOfGammaLives(t *testing.T) {
 func TestUnrepairedGammaLives(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	shapes := []float64{0.3, 0.15, 0.6, 2.5, 30.5, 90.5}
-	for _, shape := range shapes[:modeltest.Cases(1, len(shapes))] {
+	for t, shape := range modeltest.Rows(t, 1, shapes) {
 		for members := 1; members <= modeltest.Sample(modeltest.Cases(1, 2), 3); members++ {
 			for _, lives := range []float64{0.01, 1, 5} {
 				t.Run(fmt.Sprint(shape, members, lives), func(t *testing.T) {
@@ -164,7 +164,7 @@ func TestUnrepairedGammaLives(t *testing.T) {
 // interval, and another for each inspection that the component survives.
 func TestInspectedWeibullLives(t *testing.T) {
 	shapes := []float64{2, 0.5, 0.8, 12}
-	for _, shape := range shapes[:modeltest.Cases(1, len(shapes))] {
+	for t, shape := range modeltest.Rows(t, 1, shapes) {
 		for _, every := range []float64{0.1, 1, 30} {
 			t.Run(fmt.Sprint(shape, every), func(t *testing.T) {
 				life := distuv.Weibull{K: shape, Lambda: 1}
@@ -247,7 +247,7 @@ func TestFleetOverWeek(t *testing.T) {
 	for range 30 {
 		monday = atRest(atWork(monday, 5), 2)
 	}
-	for _, n := range []float64{5, 100, 400}[:modeltest.Cases(2, 3)] {
+	for t, n := range modeltest.Rows(t, 2, []float64{5, 100, 400}) {
 		for _, needed := range []float64{n / 5, 3 * n / 5} {
 			t.Run(fmt.Sprint(needed, n), func(t *testing.T) {
 				tooFew := func(down float64) float64 { return mathext.RegIncBeta(n-needed+1, needed, down) }

@@ -151,7 +151,7 @@ maintenance m { takes c every 1mo for fixed(1d) }
 	systems := []string{
 		"series(a)", "any of (a, b)", "2 of (a, b, c)", "not(parallel(a, c))", "mix(30% a, 70% b)", "any of (a, d)",
 	}
-	for _, system := range systems[:modeltest.Cases(2, len(systems))] {
+	for t, system := range modeltest.Rows(t, 2, systems) {
 		var results [2]model.Result
 		for i, text := range []string{parts, ageing} {
 			sys := parse(t, text+"system s = "+system)

@@ -19,7 +19,7 @@ func TestMeasures(t *testing.T) {
 		t.Fatalf("%d models, %v", len(files), err)
 	}
 	systems := map[string]*model.System{"three standbys": &sketch.Standbys(3, true).System}
-	for _, file := range files[:modeltest.Cases(3, len(files))] {
+	for t, file := range modeltest.Rows(t, 3, files) {
 		systems[filepath.Base(file)] = loadFile(t, filepath.Base(file))
 	}
 	for name, sys := range systems {

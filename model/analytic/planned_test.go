@@ -21,7 +21,7 @@ func TestPlannedInGroups(t *testing.T) {
 		"standby a { pg x 2 switch 2m returns }",
 		"quorum a { pg x 3 elect 2m }",
 	}
-	for _, group := range groups[:modeltest.Cases(1, len(groups))] {
+	for t, group := range modeltest.Rows(t, 1, groups) {
 		text := "component pg { fails every 10d repair 4h }\n" + group +
 			"\nmaintenance p { takes a every 1w for 2h announced }  system s = a"
 		find := func(text string, m model.Measure) float64 {

@@ -15,7 +15,7 @@ func TestLimited(t *testing.T) {
 	s := sketch.Standbys(3, true)
 	want := evaluateAll(t, &s.System, analytic.Options{Targets: []string{"both"}, At: 50})
 	last := 1.0
-	for _, states := range []int{100, 1000, 2600}[:modeltest.Cases(2, 3)] {
+	for t, states := range modeltest.Rows(t, 2, []int{100, 1000, 2600}) {
 		got := evaluateAll(t, &s.System, analytic.Options{Targets: []string{"both"}, At: 50, MaxStates: states})
 		for i, r := range got {
 			for _, v := range r.Values {

@@ -520,7 +520,7 @@ func TestNetworkSets(t *testing.T) {
 		{grid(5, false), 8512, -1},
 		{grid(6, false), 1262816, -1},
 	}
-	for i, test := range tests[:modeltest.Cases(4, len(tests))] {
+	for t, test := range modeltest.Rows(t, 4, tests) {
 		m := New(Options{})
 		up := connected(m, test.net)
 		var choices []Choice
@@ -529,10 +529,10 @@ func TestNetworkSets(t *testing.T) {
 		}
 		s := NewFamilies(Options{})
 		if got := s.Count(s.Paths(m, up, choices)); got.Cmp(big.NewInt(test.paths)) != 0 {
-			t.Errorf("network %d has %v paths, want %d", i, got, test.paths)
+			t.Errorf("got %v paths, want %d", got, test.paths)
 		}
 		if got := s.Count(s.Minimal(m, up.Not(), choices, -1)); test.cuts >= 0 && got.Cmp(big.NewInt(test.cuts)) != 0 {
-			t.Errorf("network %d has %v cuts, want %d", i, got, test.cuts)
+			t.Errorf("got %v cuts, want %d", got, test.cuts)
 		}
 	}
 }

@@ -89,7 +89,7 @@ func compareSolvers(t *testing.T, name string, p *sojourn) {
 // TestLumpedAndUnlumped checks that the machine repair model has the same steady state with and without lumping.
 func TestLumpedAndUnlumped(t *testing.T) {
 	models := []repair{{12, 2, 1e-3, 1}, {12, 12, .5, 1}}
-	for _, r := range models[:modeltest.Cases(1, len(models))] {
+	for t, r := range modeltest.Rows(t, 1, models) {
 		one, all := r.count(t, never), r.bits(t)
 		a, err := one.Steady(nil, Options{})
 		if err != nil {

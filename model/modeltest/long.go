@@ -3,7 +3,7 @@
 //   - Random, RandomTimed, NewEntangled and the Design functions write random model files from a seed.
 //   - Models lists the example models.
 //   - Sound and AtMost check properties that all results must have.
-//   - Long, Cases and SkipUnlessLong add slow cases with LONG=1.
+//   - Long, Rows, Cases and SkipUnlessLong add slow cases with LONG=1.
 //   - Deep, Sample and SkipUnlessDeep add large samples with LONG=all.
 //
 // The subpackage sketch builds systems directly in Go, and the subpackage reference is an independent, naive solver.
@@ -14,8 +14,12 @@
 package modeltest
 
 import (
+	"flag"
+	"iter"
 	"os"
 	"runtime"
+	"strconv"
+	"strings"
 	"testing"
 )
 
@@ -38,7 +42,43 @@ func SkipUnlessLong(t testing.TB) {
 	}
 }
 
-// Cases chooses how many of its cases a test tries. It returns all if [Long] is true, and few otherwise.
+// SelectsSubtests reports whether the flag -run names subtests. Such a subtest runs even if it is slow.
+func SelectsSubtests() bool { return strings.Contains(flag.Lookup("test.run").Value.String(), "/") }
+
+// SkipRow skips the subtest for row i of a table, of which only the first quick rows belong to the quick tier. It does
+// nothing if [Long] or [SelectsSubtests] is true.
+func SkipRow(t testing.TB, quick, i int) {
+	t.Helper()
+	if i >= quick && !SelectsSubtests() {
+		SkipUnlessLong(t)
+	}
+}
+
+// Rows yields each of rows in a subtest that is named by its index, and that begins with [SkipRow].
+func Rows[T any](t *testing.T, quick int, rows []T) iter.Seq2[*testing.T, T] {
+	return func(yield func(*testing.T, T) bool) {
+		for i, row := range rows {
+			hasExited := false // The body of the loop has called Fatal or Skip, so the loop cannot go on.
+			goesOn := true
+			passed := t.Run(strconv.Itoa(i), func(t *testing.T) {
+				SkipRow(t, quick, i)
+				hasExited = true
+				goesOn = yield(t, row)
+				hasExited = false
+			})
+			switch {
+			case hasExited && passed:
+				t.SkipNow()
+			case hasExited:
+				t.FailNow()
+			case !goesOn:
+				return
+			}
+		}
+	}
+}
+
+// Cases chooses a count, such as the number of seeds. It returns all if [Long] is true, and few otherwise.
 func Cases(few, all int) int {
 	if Long() {
 		return all

@@ -218,7 +218,7 @@ func TestLikelyChangeWithinAllowance(t *testing.T) {
 		component db { fails every %s repair max(1h, 20 * (fix - 1h)) }
 		component vm { fails every 1000y repair 1s }
 		service shop { runs vm x %d  needs db }`
-	for _, oldReplicas := range []int{60, 2}[:modeltest.Cases(1, 2)] {
+	for t, oldReplicas := range modeltest.Rows(t, 1, []int{60, 2}) {
 		c, samples := compareBriefly(t, fmt.Sprintf(text, "1000h", oldReplicas), fmt.Sprintf(text, "500h", 60))
 		if len(c.Ranges) != 1 || len(c.Notes) != 1 || c.Notes[0].Code != "N224" || samples > 300 {
 			t.Fatalf("got %+v from %d samples", c, samples)

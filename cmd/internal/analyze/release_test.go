@@ -69,7 +69,7 @@ func TestExtremeInputsObeyIdentities(t *testing.T) {
 		"unavailability 1e-150", "availability 1e-150", "fails every 1e75s repair 1s", "fails every 1s repair 1e30s",
 		"fails every 1h", "fails every weibull(shape 3, mean 1e9y)", "fails every 1e20y detect every 1w repair 1s",
 	}
-	for _, failure := range failures[:modeltest.Cases(5, len(failures))] {
+	for t, failure := range modeltest.Rows(t, 5, failures) {
 		text := fmt.Sprintf("component c { %s }\nsystem s = any of c x 2\nrequire s.availability >= 15 nines", failure)
 		e, err := analyzerOf(t, load.Stdin, text).Evaluate(t.Context(), EvaluateOptions{Method: Approximate})
 		if err != nil || e.Verdicts[0].Status == model.Undecided {

@@ -160,7 +160,7 @@ func TestNoReplicaTooMany(t *testing.T) {
 // TestReplicasAndCommonCause tightens a requirement step by step. A faster repair can always meet it.
 func TestReplicasAndCommonCause(t *testing.T) {
 	limits := []string{"99.988%", "99.985%", "99.98%", "99.99%", "99.993%", "99.996%"}
-	for _, limit := range limits[:modeltest.Cases(2, len(limits))] {
+	for t, limit := range modeltest.Rows(t, 2, limits) {
 		text := "component node { fails every 180d repair 24h  common cause 10% }\nsystem top = 1 of node x 2\nslo top " + limit
 		found := recommendations(t, text)
 		if found["--meet-all"] == nil {

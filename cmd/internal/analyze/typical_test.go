@@ -43,7 +43,7 @@ func TestYearsAgreeWithSolver(t *testing.T) {
 		"needs pump x 10  maintenance every 2y for 20h",
 		"needs pump x 20  hours mon-fri 08:00-18:00",
 	}
-	for _, service := range services[:modeltest.Cases(3, len(services))] {
+	for t, service := range modeltest.Rows(t, 3, services) {
 		a := yearAnalyzer(t, parts+"service s { "+service+" }")
 		found, err := a.Results(t.Context(), Question{Targets: []string{"s"}, LongRun: true})
 		if err != nil {

@@ -33,7 +33,7 @@ func writeTeams(t *testing.T, n int) {
 func TestCheckIgnoresWorkersUnlessInterrupted(t *testing.T) {
 	t.Chdir(t.TempDir())
 	writeTeams(t, modeltest.Cases(4, 16))
-	for _, flags := range []string{"--scenario all", "--format json --strict", "--system broken"}[:modeltest.Cases(1, 3)] {
+	for t, flags := range modeltest.Rows(t, 1, []string{"--scenario all", "--format json --strict", "--system broken"}) {
 		output := func(workers string) string {
 			return fmt.Sprint(run(strings.Fields("check . " + flags + " --workers " + workers)...))
 		}
@@ -41,7 +41,7 @@ func TestCheckIgnoresWorkersUnlessInterrupted(t *testing.T) {
 		if !strings.Contains(alone, "W101") {
 			t.Fatalf("%s: got no warning:\n%s", flags, alone)
 		}
-		for _, workers := range []string{"3", "8"}[:modeltest.Cases(1, 2)] {
+		for t, workers := range modeltest.Rows(t, 1, []string{"3", "8"}) {
 			if got := output(workers); got != alone {
 				t.Errorf("%s: got with %s workers:\n%s\nand with one:\n%s", flags, workers, got, alone)
 			}

@@ -133,9 +133,9 @@ func TestPartitionsAsSinglePoints(t *testing.T) {
 			"component web in zone[1] { fails every 1y repair 9m }\ncomponent db in zone[2] { fails every 1y repair 9m }\n" +
 			"network wan {\nnodes zone\n" + text + "}\nservice shop { needs web reaches db over wan }\n", stopping
 	}
-	sets := [][]int{{1}, {1, 2}, {2}, {3}, {1, 3}}[:modeltest.Cases(3, 5)]
-	for _, was := range sets {
-		for _, is := range sets {
+	sets := [][]int{{1}, {1, 2}, {2}, {3}, {1, 3}}
+	for t, was := range modeltest.Rows(t, 3, sets) {
+		for t, is := range modeltest.Rows(t, 3, sets) {
 			if !slices.Equal(was, is) {
 				old, before := design(was)
 				changed, after := design(is)

@@ -30,7 +30,7 @@ func TestAnnouncingPaysForNothing(t *testing.T) {
 		{statement: "maintenance upgrades { takes web every 1mo for 3h announced }", isNew: true},
 		{clause: "maintenance every 1mo for 3h announced", isNew: true},
 	}
-	for _, c := range cases[:modeltest.Cases(3, len(cases))] {
+	for t, c := range modeltest.Rows(t, 3, cases) {
 		expectCondition(t, old, fmt.Sprintf(changed, c.clause, c.statement), condition, c.isNew)
 	}
 }

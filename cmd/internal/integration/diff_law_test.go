@@ -138,9 +138,9 @@ func TestGateJudgesOnlyTheDesign(t *testing.T) {
 	slos := map[string]string{breaks: "slo shop 99.96%", worsens: "slo shop 99.9999%"} // 210 minutes; out of reach
 	for seed := range modeltest.Sample(1, 10) {
 		r := rand.New(rand.NewPCG(uint64(seed), 7))
-		expect := func(name string, old, changed form, codes ...int) {
+		expect := func(t *testing.T, name string, old, changed form, codes ...int) {
 			conditions := []string{single, pick(r, "availability drops 10m/y", breaks, worsens)}
-			for _, condition := range conditions[:modeltest.Cases(1, 2)] {
+			for t, condition := range modeltest.Rows(t, 1, conditions) {
 				choices := distractions(condition)
 				settings := choices[r.IntN(modeltest.Cases(2, len(choices)))]
 				was, is := settings[0].around(old, slos[condition]), settings[1].around(changed, slos[condition])
@@ -150,12 +150,12 @@ func TestGateJudgesOnlyTheDesign(t *testing.T) {
 			}
 		}
 		harmful, harmless := harmfulEdits(r), harmlessEdits(r)
-		for _, e := range harmful[:modeltest.Cases(1, len(harmful))] {
-			expect(e.name, e.old, e.new, 1, 3)
-			expect(e.name+", undone", e.new, e.old, 0)
+		for t, e := range modeltest.Rows(t, 1, harmful) {
+			expect(t, e.name, e.old, e.new, 1, 3)
+			expect(t, e.name+", undone", e.new, e.old, 0)
 		}
-		for _, e := range harmless[:modeltest.Cases(1, len(harmless))] {
-			expect(e.name, e.old, e.new, 0)
+		for t, e := range modeltest.Rows(t, 1, harmless) {
+			expect(t, e.name, e.old, e.new, 0)
 		}
 	}
 }
@@ -264,7 +264,7 @@ func TestMaskedErrorsPayNothing(t *testing.T) {
 	const parts = "component pg { fails every 100d repair 1h }\ncomponent c { fails every 100d repair 1m errors 2% }\n"
 	const worse = "component my { fails every 100d repair 20h }\nservice shop { needs my }"
 	uses := []string{"runs c x 3 retry 2", "needs c else pg", "needs c hits 1%", "needs mix(1% c, 99% pg)", "needs any of c x 2"}
-	for _, use := range uses[:modeltest.Cases(1, len(uses))] {
+	for t, use := range modeltest.Rows(t, 1, uses) {
 		better := parts + "service data { needs pg " + use + " }\nservice shop { needs data }"
 		expectCondition(t, better, worse, single, true)
 		expectCondition(t, worse, better, single, false)
@@ -397,9 +397,9 @@ func TestNeighborTripsNoCondition(t *testing.T) {
 		"component pod { fails every 30d repair 2m costs 0/mo }\n" +
 		"service shop { runs pod x 3 in zone health check every 10s fall 2 downtime costs 9/h }\n"
 	conditions := []string{"outages rises", "availability drops", "mttf drops", "mean_outage worsens", "total_cost rises", single}
-	for _, check := range []string{"", "health check every 60s fall 5"}[:modeltest.Cases(1, 2)] {
+	for t, check := range modeltest.Rows(t, 1, []string{"", "health check every 60s fall 5"}) {
 		batch := "service batch { runs pod x 2 in zone " + check + " }"
-		for _, condition := range conditions[:modeltest.Cases(1, len(conditions))] {
+		for t, condition := range modeltest.Rows(t, 1, conditions) {
 			expectCondition(t, alone, alone+batch, condition, false)
 		}
 		if modeltest.Long() {

@@ -127,7 +127,7 @@ func TestAnsweredQuestionsStayClosed(t *testing.T) {
 	}
 	changed := decodeDeployment(t, strings.Replace(file, "scale: 1", "scale: 2", 1))
 	questions := open(text)
-	for _, q := range questions[:modeltest.Cases(2, len(questions))] {
+	for t, q := range modeltest.Rows(t, 2, questions) {
 		lines := strings.Split(string(text), "\n")
 		lines[q.Lines[0]-1], _, _ = strings.Cut(lines[q.Lines[0]-1], "#")
 		for _, answered := range [][]byte{q.Trial(), []byte(strings.Join(lines, "\n"))} {

@@ -74,7 +74,7 @@ func TestUpdateOfBareSLA(t *testing.T) {
 		{from: "99.9% repair", to: "99.97% repair", want: "{ availability 99.97% repair 1h }"},
 		{from: "its SLA [source: nines known aws.s3]", to: "as agreed", want: "{ availability 99.9% repair 1h } # as agreed"},
 	}
-	for _, c := range cases[:modeltest.Cases(1, len(cases))] {
+	for t, c := range modeltest.Rows(t, 1, cases) {
 		file := filepath.Join(t.TempDir(), "shop.nines")
 		if err := os.WriteFile(file, []byte(strings.Replace(old, c.from, c.to, 1)), 0o666); err != nil {
 			t.Fatal(err)

@@ -16,7 +16,7 @@ import (
 
 // forRandomImports runs a test for each importer and seed, in a folder of its own.
 func forRandomImports(t *testing.T, test func(*testing.T, randomImport, *rand.Rand)) {
-	for _, im := range randomImports[:modeltest.Cases(1, len(randomImports))] {
+	for t, im := range modeltest.Rows(t, 1, randomImports) {
 		for seed := range modeltest.Cases(1, 15) {
 			t.Run(fmt.Sprint(im.format, seed), func(t *testing.T) {
 				t.Chdir(t.TempDir())

@@ -144,7 +144,7 @@ func TestPrometheusFallback(t *testing.T) {
 	server := f.start(t)
 	wantPhrases(t, runOn(t, server, 0, "import", "prometheus"), "optional a", "optional b", "web-repair = 20m")
 	commands := [][]string{{"fit"}, {"fit", "--error-ratio", "ratio"}, {"import", "prometheus"}}
-	for _, command := range commands[:modeltest.Cases(1, len(commands))] {
+	for t, command := range modeltest.Rows(t, 1, commands) {
 		file := reportModel(t, `param web-repair = 1h
 component a { fails every 1y repair 1h }
 component b { fails every 1y repair 1h }

@@ -29,7 +29,7 @@ type updateTrial struct {
 // TestUpdateLaws checks the laws of import --update on a random system and a change of it, for each importer. The deep
 // tier has 1,000 such pairs in all.
 func TestUpdateLaws(t *testing.T) {
-	for _, im := range randomImports[:modeltest.Cases(1, len(randomImports))] {
+	for t, im := range modeltest.Rows(t, 1, randomImports) {
 		for seed := range modeltest.Cases(1, modeltest.Sample(20, 1000/len(randomImports))) {
 			t.Run(fmt.Sprint(im.format, seed), func(t *testing.T) {
 				t.Chdir(t.TempDir())

@@ -46,7 +46,7 @@ func TestAdviceCanBePasted(t *testing.T) {
 		},
 		{name: "never repaired", model: "component web { fails every 30d }\n" + db + "service s { needs web, db }\nslo s 99%"},
 	}
-	for _, c := range cases[:modeltest.Cases(1, len(cases))] {
+	for t, c := range modeltest.Rows(t, 1, cases) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			writeTestFile(t, "platform.nines", shop)

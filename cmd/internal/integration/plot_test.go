@@ -34,7 +34,7 @@ func TestManyServices(t *testing.T) {
 		{command: "plot --size 1280x720 --kind reliability --mission 30d", note: `\((\d+) omitted\)`, least: 13},
 		{command: "graph --size 1280x720", least: 12},
 	}
-	for _, test := range cases[:modeltest.Cases(1, len(cases))] {
+	for t, test := range modeltest.Rows(t, 1, cases) {
 		code, svg, stderr := run(append(strings.Fields(test.command), file)...)
 		if code != 0 {
 			t.Fatalf("%s: exit code %d\n%s", test.command, code, stderr)

@@ -39,7 +39,7 @@ service store { runs pg }
 				"because the team's own changes are not enough.",
 		},
 	}
-	for _, test := range cases[:modeltest.Cases(1, len(cases))] {
+	for t, test := range modeltest.Rows(t, 1, cases) {
 		t.Run(test.name, func(t *testing.T) {
 			file := reportModel(t, test.model)
 			_, checked, _ := run("check", file)

@@ -4,11 +4,11 @@ import (
 	"bytes"
 	_ "embed"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,7 +32,8 @@ var slowScripts = strings.Fields(`
 	action_names explain_lost_writes gate_recovery improve_rare_loss lifetimes`)
 
 // TestScripts runs the scripts in testdata/script. In a script, "exits N nines ..." expects the exit code N, and a line
-// that starts with "[long]" runs only with LONG=1. All JSON and JUnit output is validated against its schema.
+// that starts with "[long]" runs only with LONG=1, or if -run names the script. All JSON and JUnit output is validated
+// against its schema.
 func TestScripts(t *testing.T) {
 	bin := programFolder(t)
 	printed := t.TempDir()
@@ -41,10 +42,14 @@ func TestScripts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	runsAll := modeltest.Long() || modeltest.SelectsSubtests()
+	if !runsAll {
+		skipLongLines(t)
+	}
 	testscript.Run(t, testscript.Params{
 		Setup: func(e *testscript.Env) error {
 			isSlow := slices.Contains(slowScripts, strings.TrimPrefix(filepath.Base(e.WorkDir), "script-"))
-			if isSlow && !modeltest.Long() && !selectsScripts() {
+			if isSlow && !runsAll {
 				e.T().Skip("runs only with LONG=1")
 			}
 			e.Setenv("PATH", bin+string(filepath.ListSeparator)+e.Getenv("PATH"))
@@ -58,7 +63,7 @@ func TestScripts(t *testing.T) {
 			if name != "long" {
 				return false, fmt.Errorf("unknown condition %q", name)
 			}
-			return modeltest.Long(), nil
+			return runsAll, nil
 		},
 		Dir:                 repo + "/testdata/script",
 		RequireExplicitExec: true,
@@ -70,13 +75,27 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// selectsScripts reports whether the flag -run selects only some of the scripts.
-func selectsScripts() bool { return strings.Contains(flag.Lookup("test.run").Value.String(), "/") }
+// skipLongLines reports a skipped subtest for each script of which only a part runs.
+func skipLongLines(t *testing.T) {
+	files, _ := filepath.Glob(repo + "/testdata/script/*.txtar")
+	for _, file := range files {
+		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if longCondition.Match(text) && !slices.Contains(slowScripts, name) {
+			t.Run(name+"_long_lines", func(t *testing.T) { modeltest.SkipUnlessLong(t) })
+		}
+	}
+}
+
+var longCondition = regexp.MustCompile(`(?m)^\[!?long\]`)
 
 // meetSchemas validates the outputs that testdata/nines has saved in a folder.
 func meetSchemas(t *testing.T, folder string) {
 	files, err := os.ReadDir(folder)
-	if err != nil || len(files) == 0 && !selectsScripts() { // single scripts may print none
+	if err != nil || len(files) == 0 && !modeltest.SelectsSubtests() { // single scripts may print none
 		t.Errorf("the scripts printed nothing that has a schema: %v", err)
 	}
 	for _, f := range files {

@@ -66,7 +66,7 @@ func TestShortOutagesAreNoFix(t *testing.T) {
 	}
 	r := rand.New(rand.NewPCG(2, 16))
 	for _, vm := range machines[:modeltest.Sample(1, 2)] {
-		for _, requirement := range []string{"shop.mean_outage <= 8m", "shop recovers within 30m"}[:modeltest.Cases(1, 2)] {
+		for t, requirement := range modeltest.Rows(t, 1, []string{"shop.mean_outage <= 8m", "shop recovers within 30m"}) {
 			text := withRandomNumbers(r, fmt.Sprintf(design, vm, requirement))
 			if code, out, _ := run("check", saveModel(t, strings.Replace(text, "x 2", "x 3", 1))); code != 0 {
 				t.Fatalf("%s\nshould pass with a third VM:\n%s", text, out)
@@ -96,7 +96,7 @@ func TestPlanBuysOnlyWhatItNeeds(t *testing.T) {
 		`
 	goals := []string{"slo api 99.99%", "slo api 99.99%\nrequire api.cost <= 1700/mo", "require api.availability >= 99.98% in 30d with 95%"}
 	r := rand.New(rand.NewPCG(3, 16))
-	for _, goal := range goals[:modeltest.Cases(1, 3)] {
+	for t, goal := range modeltest.Rows(t, 1, goals) {
 		text := withRandomNumbers(r, design+goal)
 		var found struct {
 			Plans []struct{ Cost float64 }
@@ -128,7 +128,7 @@ func TestPlanGoesOnlyAsFarAsNeeded(t *testing.T) {
 		{text: manual + "require s.downtime <= 3m/y", want: "detect 1m switch 1m"},
 		{text: manual + "require s.downtime <= 150m/y\nrequire s.mean_outage <= 25m", want: "detect 10m switch 10m"},
 	}
-	for _, c := range cases[:modeltest.Cases(4, len(cases))] {
+	for t, c := range modeltest.Rows(t, 4, cases) {
 		if saved := savedPlan(t, c.text, strings.Fields(c.flags)...); !strings.Contains(saved, c.want) {
 			t.Errorf("got\n%s\nwant %q", saved, c.want)
 		}

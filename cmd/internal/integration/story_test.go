@@ -158,9 +158,10 @@ func mustSay(t *testing.T, text string, phrases ...string) {
 func TestStory(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	kinds := slices.Concat(missedKinds, missedLimits(t))
-	for i, kind := range kinds[:modeltest.Cases(1, len(kinds))] {
+	for i, kind := range kinds {
 		life := 40 + random.IntN(40)
 		t.Run(kind.text, func(t *testing.T) {
+			modeltest.SkipRow(t, 1, i)
 			text := fmt.Sprintf(storyModel, life) + "require " + kind.text
 			file := reportModel(t, text)
 			subject := regexp.MustCompile(`^\w+`).FindString(kind.text)
@@ -246,7 +247,7 @@ func checkWorseIsWorse(t *testing.T, text string, kind missedKind) {
 		conditions = append(conditions, "requirement worsens")
 	}
 	before := reportModel(t, text)
-	for _, changed := range []string{worse, hidden}[:modeltest.Cases(1, 2)] {
+	for t, changed := range modeltest.Rows(t, 1, []string{worse, hidden}) {
 		after := reportModel(t, changed)
 		for _, condition := range conditions {
 			code, out, messages := run("diff", before, after, "--fail-if", condition)
@@ -266,7 +267,7 @@ func TestClearVerdicts(t *testing.T) {
 		standby db { pg x 2  switch fixed(5m) }
 		service shop { needs web, db tolerates 2m  slo %v%% }`
 	slos := []float64{99.9, 99, 99.55, 99.62}
-	for _, slo := range slos[:modeltest.Cases(2, len(slos))] {
+	for t, slo := range modeltest.Rows(t, 2, slos) {
 		text := said("plot", reportModel(t, fmt.Sprintf(design, slo)), "--kind=outages", "--runs=200", "-o", "-")
 		if strings.Contains(text, "Misses “") != (slo > 99.585) {
 			t.Errorf("wrong verdict on %v %%: %s", slo, text)

@@ -66,8 +66,9 @@ func (m sweptModel) save(t testing.TB, share float64) string {
 
 // TestBoundaryIsCheck checks that `nines check --set` passes at each boundary of a sweep, and fails just beyond it.
 func TestBoundaryIsCheck(t *testing.T) {
-	for i, m := range sweptModels[:modeltest.Cases(2, len(sweptModels))] {
+	for i, m := range sweptModels {
 		t.Run(m.name, func(t *testing.T) {
+			modeltest.SkipRow(t, 2, i)
 			seeds := modeltest.Cases(1, 8)
 			if m.mayBeRough {
 				modeltest.SkipUnlessLong(t)

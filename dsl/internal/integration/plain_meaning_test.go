@@ -334,7 +334,7 @@ func TestOnlyCallerHasSameResult(t *testing.T) {
 		members + "standby x { a, b  serves 40% for 1s }",
 		members + "system x = a else b",
 	}
-	for _, x := range callees[:modeltest.Cases(3, len(callees))] {
+	for t, x := range modeltest.Rows(t, 3, callees) {
 		sys, err := compile(common + x + "\nrequire x.availability >= 90%")
 		if err != nil {
 			t.Fatal(x, err)

@@ -140,7 +140,7 @@ func TestRetriedNeedIsRetriedCall(t *testing.T) {
 func TestDifferentLatenciesTolerated(t *testing.T) {
 	pool := mixedPool{failsTry: []float64{math.Exp(-1.0 / 2), math.Exp(-1.0 / 3)}}
 	options := []string{"tolerates", "recovers in"}
-	for _, option := range options[:modeltest.Cases(1, len(options))] { // a second hardly changes outages of five hours
+	for t, option := range modeltest.Rows(t, 1, options) { // a second hardly changes outages of five hours
 		sys, err := compile(withLatencies(crashes, "2s", "3s") +
 			"pool g { a, b timeout 1s }\nservice s { needs g " + option + " 1s }")
 		if err != nil {

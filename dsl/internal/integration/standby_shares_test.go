@@ -38,7 +38,7 @@ func TestStandbyLosesSharesOfActiveMembers(t *testing.T) {
 		{groups: "standby g { 2 of (a, b, c) switch 1m needs vendor }", want: (0.7 + 0.8) / 2},
 		{groups: "standby h { a, b switch 1m } service d { needs h } standby g { c, d switch 1m }", want: 0.7},
 	}
-	for _, test := range cases[:modeltest.Cases(6, len(cases))] {
+	for t, test := range modeltest.Rows(t, 6, cases) {
 		for margin, status := range map[float64]model.Status{0: model.Pass, 0.01: model.Fail} {
 			sys, err := compile(fmt.Sprintf("%s%s\nservice s { needs g up at %.2f }", members, test.groups, test.want+margin))
 			if err != nil {

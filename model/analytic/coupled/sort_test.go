@@ -36,7 +36,7 @@ func TestSymmetricStandby(t *testing.T) {
 		standby q { 2 of n x 3  detect 2h  switch 5h  fails 10% repair 1d }
 		crew ops x 1 { repairs q }`,
 	}
-	for _, text := range texts[:modeltest.Cases(1, len(texts))] {
+	for t, text := range modeltest.Rows(t, 1, texts) {
 		couplings, references := load(t, text+"\nsystem all = q")
 		lumped, err := Lump(couplings[0], references, markov.Options{}, false)
 		if err != nil || lumped.symmetricStandbys == nil {

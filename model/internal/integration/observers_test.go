@@ -56,7 +56,7 @@ func TestPhasesKeepMeans(t *testing.T) {
 		"fails silent every 9d detect 1m repair fixed(1h)",
 		"hangs every 9d for lognormal(mean 2m, cv 2)",
 	}
-	for _, failure := range failures[:modeltest.Cases(2, len(failures))] {
+	for t, failure := range modeltest.Rows(t, 2, failures) {
 		together := loadZones(t, failure, settings...)
 		_, declared := secondsPerFault(loadZones(t, failure, ""), 0)
 		for i, s := range settings {

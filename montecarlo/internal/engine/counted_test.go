@@ -105,7 +105,7 @@ func TestCountedChain(t *testing.T) {
 		simtest.SpareNodes(3, 3, oneMode, times),
 		simtest.SpareNodes(2, 3, oneMode+"  fails restart every 9h repair 1h", times+"warm 30%"),
 	}
-	for _, text := range texts[:modeltest.Cases(2, len(texts))] {
+	for t, text := range modeltest.Rows(t, 2, texts) {
 		sys := simtest.Load(t, text)
 		set := model.Couplings(sys, sys.Targets)[0]
 		want := solveRule(&Rule{Set: set}, func(s model.Joint) chainResults {

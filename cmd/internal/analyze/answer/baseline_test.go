@@ -79,7 +79,7 @@ func TestDifferenceCoverage(t *testing.T) {
 
 // TestEffectsIgnoreWorkers checks that neither a baseline nor an effect depends on the number of cores.
 func TestEffectsIgnoreWorkers(t *testing.T) {
-	for _, text := range []string{frequentOutages, rareOutages}[:modeltest.Cases(1, 2)] {
+	for t, text := range modeltest.Rows(t, 1, []string{frequentOutages, rareOutages}) {
 		var got [2]Effect
 		for i, workers := range []int{1, 5} {
 			e := Engines{Workers: workers, ceiling: limit{events: int64(modeltest.Cases(30_000, 100_000))}}

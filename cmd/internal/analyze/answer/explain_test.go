@@ -56,7 +56,7 @@ system s = any of part x 2`), dsl.Options{})
 // TestSimulatedSaving checks the saving of a change that halves a repair time, and the loss of one that doubles it.
 func TestSimulatedSaving(t *testing.T) {
 	const text, before = "component c { fails every 98h repair 2h }\nsystem s = c", 0.02
-	for _, hours := range []int{1, 4}[:modeltest.Cases(1, 2)] {
+	for t, hours := range modeltest.Rows(t, 1, []int{1, 4}) {
 		rater := askForFixes(t, usual, text).Rater
 		l := &FixList{rater: rater, Explanation: &model.Explanation{Down: before}, solverFailed: true}
 		l.Target = rater.System.Targets[0]

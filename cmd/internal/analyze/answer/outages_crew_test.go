@@ -97,7 +97,7 @@ func TestCrewOutagesMatchTheChain(t *testing.T) {
 
 func TestBystanderOfGroupCausesNoOutage(t *testing.T) {
 	roles := []string{"service s { needs g }", "service s { needs g uses lathe }"}
-	for _, role := range roles[:modeltest.Cases(1, len(roles))] {
+	for t, role := range modeltest.Rows(t, 1, roles) {
 		got := simulateNeeded(t, load(t, "component a, b, lathe { fails every 50h repair 5h }\nstandby g { a, b switch 1m }\n"+
 			"crew ops x 1 { repairs a, b, lathe }\n"+role))
 		if got["lathe"] != 0 || got["a"]+got["b"] < 0.95 {

@@ -44,7 +44,7 @@ func TestRecoveriesFollowRespond(t *testing.T) {
 		{fault: "fails every 600d repair 1m", settings: "eject for 50s demand 1 rps"},
 		{fault: "hangs every 600d for uniform(5s, 3m)", settings: "eject for 50s timeout 10s demand 1 rps"},
 	}
-	for _, c := range cases[:modeltest.Cases(2, len(cases))] {
+	for t, c := range modeltest.Rows(t, 2, cases) {
 		service := "\nservice s { runs pod x 3 " + c.settings + " }"
 		for _, isWhole := range []bool{false, true} {
 			text := "component pod { " + c.fault + " }" + service
@@ -71,7 +71,7 @@ func TestRecoveriesFollowRespond(t *testing.T) {
 					outages = append(outages, outage)
 				}
 			}
-			for _, limit := range limits[:modeltest.Cases(1, len(limits))] {
+			for t, limit := range modeltest.Rows(t, 1, limits) {
 				inTime := 0.0
 				for _, outage := range outages {
 					if outage <= limit {
@@ -114,7 +114,7 @@ func TestRecoveriesWithLateReturns(t *testing.T) {
 			limit: 665, want: 1.0 / 4, width: 0.02,
 		},
 	}
-	for _, c := range cases[:modeltest.Cases(4, len(cases))] {
+	for t, c := range modeltest.Rows(t, 4, cases) {
 		got := checkRecovered(t, Limited, pool+c.rest, c.limit, c.want, 1e-9, c.width)
 		if c.width == 0 && got.Method != model.Exact {
 			t.Errorf("%s\nthe share within %g s is %s", c.rest, c.limit, got.Method)

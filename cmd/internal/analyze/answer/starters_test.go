@@ -38,7 +38,7 @@ func TestOutagesHaveOneStarter(t *testing.T) {
 		component db { fails every 60d repair 1h }
 		service s { demand 900 rps 19:00-21:00 else 300 rps  runs pod x 5  needs db }`,
 	}
-	for _, text := range designs[:modeltest.Cases(2, len(designs))] {
+	for t, text := range modeltest.Rows(t, 2, designs) {
 		sys := load(t, text)
 		found, _, err := usual.solveExplanations(t.Context(), sys, ExplainQuestion{Question: Question{Targets: []string{"s"}}})
 		if err != nil {

@@ -222,7 +222,7 @@ func TestRepairedPartsKeepTheirRates(t *testing.T) {
 		"standby pair { pump x 2 cold switch 1m }\nsystem s = pair and housing",
 		"standby pair { pump, housing hot switch 1m returns }\nsystem s = pair and housing",
 	}
-	for _, design := range designs[:modeltest.Cases(1, len(designs))] {
+	for t, design := range modeltest.Rows(t, 1, designs) {
 		text := parts + design + "\nrequire s.outages <= 3.5/y"
 		if v := decideOne(t, load(t, text), DecideOptions{}); v.Status != model.Fail || !v.OverLife || v.Value.Value < 3.8 {
 			t.Errorf("%s\ngot %s with %+v, want about 4 outages", text, v.Status, v.Value)
@@ -243,7 +243,7 @@ func TestMissionHidesNothingThatRecovers(t *testing.T) {
 			either + "outages <= 4/y",
 		"service s { needs h  deploys 5/w bad 20% detect 4h rollback 4h }\nrequire s.mean_outage <= 7.5h",
 	}
-	for _, design := range designs[:modeltest.Cases(1, len(designs))] {
+	for t, design := range modeltest.Rows(t, 1, designs) {
 		for _, life := range []string{worn, "40y"} {
 			text := "mission 1d\ncomponent h { fails every " + life + " no repair }\n" + design
 			if v := decideOne(t, load(t, text), DecideOptions{}); v.Status != model.Fail || !v.OverLife {
@@ -315,7 +315,7 @@ func TestBusyLivesAreDecided(t *testing.T) {
 		{"1000y", "(h or g) and w and p", 10 + 1.0/1500},
 		{"1000y", "h and w and (g or p)", 5.001}, // g has failed for half of the life.
 	}
-	for _, c := range cases[:modeltest.Cases(1, len(cases))] {
+	for t, c := range modeltest.Rows(t, 1, cases) {
 		for factor, status := range map[float64]model.Status{0.999: model.Fail, 1.001: model.Pass} {
 			text := busy + fmt.Sprintf("component g, h { fails every %s no repair }\nsystem s = %s\nrequire s.outages <= %.9f/y",
 				c.life, c.system, factor*c.want)

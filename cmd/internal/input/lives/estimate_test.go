@@ -149,7 +149,8 @@ func TestCoverage(t *testing.T) {
 		{shape: 0.5, units: 200, failed: 0.3, isLate: true},
 		{shape: 1.5, units: 1000, failed: 0.01},
 	}
-	for seed, s := range settings[:modeltest.Cases(1, len(settings))] {
+	for t, s := range modeltest.Rows(t, 1, settings) {
+		seed := slices.Index(settings, s)
 		random := rand.New(rand.NewPCG(uint64(seed), 164))
 		ages := []float64{s.ageAt(s.failed / 5), s.ageAt(s.failed), 1.5 * s.ageAt(s.failed)}
 		hits := make([]float64, len(ages))

@@ -8,6 +8,7 @@ import (
 	"io"
 	"math"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -74,7 +75,8 @@ func svgOptions(width, height float64) Options {
 // TestPictures checks that every chart is a valid file in every format, with the same bytes each time.
 func TestPictures(t *testing.T) {
 	for name, p := range pictures() {
-		for i, format := range Formats()[:modeltest.Cases(1, len(Formats()))] {
+		for t, format := range modeltest.Rows(t, 1, Formats()) {
+			i := slices.Index(Formats(), format)
 			o := Options{Format: format, Theme: ThemeOf(Themes()[i%2])}
 			first, second := drawn(t, p, o), drawn(t, p, o)
 			if !bytes.Equal(first, second) {
@@ -131,7 +133,7 @@ func valid(text []byte, format string) error {
 func TestEmpty(t *testing.T) {
 	for name, p := range pictures() {
 		sizes := [][2]float64{{1, 1}, {60, 40}, {200, 120}, {400, 300}}
-		for _, size := range sizes[:modeltest.Cases(3, len(sizes))] {
+		for t, size := range modeltest.Rows(t, 3, sizes) {
 			var b bytes.Buffer
 			err := Write(&b, p, svgOptions(size[0], size[1]))
 			if err == nil {

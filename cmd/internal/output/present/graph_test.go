@@ -25,7 +25,7 @@ import (
 // the caption says is not drawn.
 func TestGraphShares(t *testing.T) {
 	names := []string{"webshop", "multi-tier", "imported/shop", "money"}
-	for _, name := range names[:modeltest.Cases(1, len(names))] {
+	for t, name := range modeltest.Rows(t, 1, names) {
 		file := "../../../../examples/" + name + ".nines"
 		m, err := load.NewFiles(nil).Open(t.Context(), []string{file}, compiled.Variant{})
 		if err != nil {

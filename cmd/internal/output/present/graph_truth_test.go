@@ -136,7 +136,7 @@ func TestSharedDependencyIsInSeries(t *testing.T) {
 		if east != "shared" && east != "shared hits 20%" && !modeltest.Long() {
 			continue
 		}
-		for _, west := range []string{east, "shared", "c"}[:modeltest.Cases(1, 3)] {
+		for t, west := range modeltest.Rows(t, 1, []string{east, "shared", "c"}) {
 			gate := "system g = east or west"
 			if west == "shared" {
 				gate = "standby g { east, west }"

@@ -71,7 +71,7 @@ const pair = `component a, b { fails every 90d repair 1h  costs 10/mo }
 
 func TestBlastRadiusListsAllMisses(t *testing.T) {
 	p := newPlotted(t, pair)
-	for _, down := range []string{"a", "b"}[:modeltest.Cases(1, 2)] {
+	for t, down := range modeltest.Rows(t, 1, []string{"a", "b"}) {
 		a := &analyze.Analyzer{Model: p.model, Options: p.opts.Options}
 		_, k, err := Graph(t.Context(), a, GraphOptions{Down: []string{down}, NamesMisses: true})
 		if err != nil {

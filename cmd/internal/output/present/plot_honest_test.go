@@ -21,7 +21,7 @@ func TestLimitsOfRanges(t *testing.T) {
 		{"require job.mttf >= 2d  require job.mttf >= 30d", "misses the requirement throughout"},
 		{"require job.availability >= goal", ""},
 	}
-	for _, c := range cases[:modeltest.Cases(1, len(cases))] {
+	for t, c := range modeltest.Rows(t, 1, cases) {
 		requirements := strings.ReplaceAll(c.requirements, "  ", "\n")
 		g := newPlotted(t, `param l = 10d (5d to 20d)
 			param goal = 99.99% (99.9% to 99.999%)
