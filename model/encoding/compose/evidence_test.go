@@ -88,7 +88,7 @@ func TestAddressesInBuildStages(t *testing.T) {
 	}{
 		{"postgres://u@shop-db:5432/shop", true, true},
 		{"http://host.docker.internal:8081", true, true},
-		{"postgres://u@db.example.com:5432/shop", true, false},
+		{"postgres://u@db.example.com:5432/shop", true, true},
 		{"https://mirror.example.com", false, false},
 	} {
 		for instruction, want := range map[string]bool{"COPY config.yaml /app/": c.inFile, "ENV URL=" + c.address: c.inVariable} {

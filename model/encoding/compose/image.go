@@ -59,10 +59,10 @@ func (r *decoder) imageOf(s *service) image {
 	return built
 }
 
-// addEarlierVariables gives s the variables of its earlier build stages that lead to a service. A stage can compile
-// these into the image. Its other hosts serve only the build.
+// addEarlierVariables gives s the variables of its earlier build stages that lead to a service or a data store. A stage
+// can compile these into the image. Its other hosts serve only the build.
 func (r *decoder) addEarlierVariables(s *service) {
-	isService := func(a topology.Address) bool { return r.servicesAt(s, a) != nil }
+	isService := func(a topology.Address) bool { return r.servicesAt(s, a) != nil || a.Certain && a.Software() != "" }
 	var compiled []variable
 	for _, v := range s.image.earlier {
 		if slices.ContainsFunc(topology.Addresses(v.name, r.withHostName(s, v.value)), isService) {
