@@ -64,23 +64,24 @@ type datedRow struct {
 }
 
 // JoinDated makes one incident of the rows that have the same date and length but no time of day, if the component of
-// one needs that of the other. needs is as for RemoveInherited, which must be called later.
-func (h *History) JoinDated(needs map[string][]string) {
+// one needs that of the other for all requests. needs is as for RemoveInherited, which must be called later, and whole
+// holds those of its dependencies that all requests have. The others cannot explain a whole row, so their rows stay apart.
+func (h *History) JoinDated(needs, whole map[string][]string) {
 	if h.asWritten != nil {
-		h.spreadOverDays(needs)
+		h.spreadOverDays(needs, whole)
 	}
 }
 
 // spreadOverDays moves each row that is shorter than its day behind the earlier outages of its components. If the day has
 // room for all its rows, those of different components follow each other too.
-func (h *History) spreadOverDays(needs map[string][]string) {
+func (h *History) spreadOverDays(needs, whole map[string][]string) {
 	written := h.written()
 	if !slices.ContainsFunc(written, Incident.needsTime) {
 		return
 	}
 	h.asWritten = written
 	h.incidents = slices.Clone(written)
-	rows := joinRows(h.datedRows(), h.Components, needs)
+	rows := joinRows(h.datedRows(), h.Components, needs, whole)
 	total := map[int64]time.Duration{} // by date
 	for k, w := range rows {
 		total[w.date.Unix()] += w.length + betweenRows

@@ -19,10 +19,15 @@ type dateAndLength struct {
 func (w *datedRow) key() dateAndLength { return dateAndLength{date: w.date.Unix(), length: w.length} }
 
 // joinRows returns the sorted rows, with those of one incident combined. An incident has each component only once.
-func joinRows(rows []*datedRow, components []string, needs map[string][]string) []*datedRow {
+func joinRows(rows []*datedRow, components []string, needs, whole map[string][]string) []*datedRow {
 	links := recurringPairs(rows, components)
+	for name := range links {
+		links[name] = slices.DeleteFunc(links[name], func(other string) bool {
+			return slices.Contains(needs[name], other) || slices.Contains(needs[other], name)
+		})
+	}
 	for _, name := range components {
-		for _, dependency := range needs[name] {
+		for _, dependency := range whole[name] {
 			links[name] = append(links[name], dependency)
 			links[dependency] = append(links[dependency], name)
 		}

@@ -138,7 +138,7 @@ func TestIndependentDates(t *testing.T) {
 func TestDatedDependency(t *testing.T) {
 	h := readDates(t, "2025-04-02,web,45\n2025-04-02,web,45\n2025-04-02,api,45\n2025-04-02,db,45\n2025-04-02,api,5\n")
 	needs := map[string][]string{"web": {"db"}, "api": {"db"}}
-	h.JoinDated(needs)
+	h.JoinDated(needs, needs)
 	if got := h.Unavailability(fitApril(t, h), "api", needs["api"]) * 30 * 24 * 60; math.Abs(got-50) > 1e-6 {
 		t.Errorf("api was down for %g minutes", got)
 	}

@@ -73,6 +73,10 @@ type Component struct {
 	// other fields describe only those that it had alone.
 	WithShared *Component
 
+	// Overcount is above 1 if some Failures are only the rest of a shared outage. With Every and Repair multiplied by it,
+	// the component keeps both its downtime and its number of outages.
+	Overcount float64
+
 	repairVariance float64 // the relative variance of the observed mean of the lost times
 }
 
@@ -95,8 +99,8 @@ type Fit struct {
 
 	Monitored bool // the history comes from FromMonitoring, so the failures include bad deploys and all other causes
 
-	// DividesOutages says that some outage of Options.Together counts as more than one, because a part of it is also an
-	// outage of another service.
+	// DividesOutages says that some outage of Options.Together counts as more than one, because some services or
+	// members were down for only a part of it.
 	DividesOutages bool
 }
 

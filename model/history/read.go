@@ -235,7 +235,7 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 		}
 		r.guessEnds()
 		r.reviewLists()
-		h.spreadOverDays(nil)
+		h.spreadOverDays(nil, nil)
 	}
 	if r.Failed {
 		return nil, r.Diagnostics

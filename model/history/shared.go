@@ -132,8 +132,27 @@ func (h *History) fitShared(f *Fit, failures map[string][]outage, o *Options) {
 		if name := whole.Name; isMember[name] {
 			f.Components[k] = f.fitComponent(name, 1, mergeIncidents(own[name], f.To, 1), whole.Up, o)
 			f.Components[k].WithShared = &whole
+			f.setOvercount(&f.Components[k], o.Together)
 		}
 	}
+}
+
+// setOvercount sets c.Overcount, if overlaps have divided some outages of c into a shared part and a rest.
+func (f *Fit) setOvercount(c *Component, overlaps []Overlap) {
+	const leastAlone = 0.25 // of all its outages; fewer would have to be very long
+	hasMember := func(o Overlap) bool { return slices.Contains(o.components(), c.Name) }
+	if c.Failures == 0 || c.Known || !slices.ContainsFunc(overlaps, hasMember) {
+		return
+	}
+	all := float64(c.WithShared.Failures)
+	alone := all
+	for _, g := range f.Groups {
+		if slices.Contains(g.Members, c.Name) {
+			alone -= g.Count
+		}
+	}
+	f.DividesOutages = f.DividesOutages || alone < leastAlone*all
+	c.Overcount = float64(c.Failures) / max(alone, leastAlone*all)
 }
 
 // fitGroup returns the estimates for the outages that some of f.Components had together.

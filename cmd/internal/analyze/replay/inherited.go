@@ -24,6 +24,19 @@ func RemoveInherited(log *history.History, sys *model.System, inModel map[string
 func HardDependencies(
 	sys *model.System, names []string, inModel map[string]string, wholeArrays bool,
 ) map[string][]string {
+	return dependencies(sys, names, inModel, wholeArrays, (*impact).reaches)
+}
+
+// JoinDated makes one incident of the dated rows of a log that belong together in sys. inModel is as for RemoveInherited.
+func JoinDated(log *history.History, sys *model.System, inModel map[string]string) {
+	whole := dependencies(sys, log.Components, inModel, false /* wholeArrays */, (*impact).stops)
+	log.JoinDated(HardDependencies(sys, log.Components, inModel, false /* wholeArrays */), whole)
+}
+
+// dependencies is HardDependencies with the given rule for the nodes that an outage spreads to.
+func dependencies(
+	sys *model.System, names []string, inModel map[string]string, wholeArrays bool, spreads spreadRule,
+) map[string][]string {
 	d := newDirectory(sys)
 	members := make([][]member, len(names))
 	for i, name := range names {
@@ -34,7 +47,7 @@ func HardDependencies(
 		if !wholeArrays && len(failed) > 1 {
 			failed = failed[:1]
 		}
-		o := newImpact(sys, failed)
+		o := impactUnder(spreads, sys, failed)
 		for _, others := range members {
 			affects[k] = append(affects[k], others != nil && !slices.ContainsFunc(others, o.spares))
 		}
@@ -56,8 +69,16 @@ type impact struct {
 	parts, nodes []bool
 }
 
+// A spreadRule reports whether a node suffers from an outage, given its children.
+type spreadRule func(*impact, *model.Node) bool
+
 // newImpact returns the impact of an outage of some members.
 func newImpact(sys *model.System, failed []member) *impact {
+	return impactUnder((*impact).reaches, sys, failed)
+}
+
+// impactUnder is newImpact with any rule.
+func impactUnder(spreads spreadRule, sys *model.System, failed []member) *impact {
 	o := &impact{sys: sys, parts: make([]bool, len(sys.Parts)), nodes: make([]bool, len(sys.Nodes))}
 	for _, m := range failed {
 		if m.part != model.None {
@@ -73,7 +94,7 @@ func newImpact(sys *model.System, failed []member) *impact {
 	for spreading := true; spreading; {
 		spreading = false
 		for node := range o.nodes {
-			if !o.nodes[node] && o.reaches(&sys.Nodes[node]) {
+			if !o.nodes[node] && spreads(o, &sys.Nodes[node]) {
 				o.nodes[node] = true
 				spreading = true
 			}
@@ -110,4 +131,13 @@ func (o *impact) reaches(n *model.Node) bool {
 		return working < max(n.K, 1)
 	}
 	return true
+}
+
+// stops reports whether a node fails all its requests from the start, given its children.
+func (o *impact) stops(n *model.Node) bool { return !softens(n) && o.reaches(n) }
+
+// softens reports whether some requests to a node can avoid a child, or ride out its outages.
+func softens(n *model.Node) bool {
+	isPartial := n.Kind == model.Mix || n.Kind == model.Cached || n.Kind == model.Else && n.Covers.Q > 0
+	return isPartial || n.Tolerates > 0 || n.Kind == model.Not
 }

@@ -116,9 +116,7 @@ func (l *memberLog) derive(target int, spans [][]span) *Redundant {
 	}
 	r.Unavailability = total / l.period
 	for node, isUsed := range used.nodes {
-		n := &l.sys.Nodes[node]
-		isPartial := n.Kind == model.Mix || n.Kind == model.Cached || n.Kind == model.Else && n.Covers.Q > 0
-		r.MayBeLess = r.MayBeLess || isUsed && (isPartial || n.Tolerates > 0 || n.Kind == model.Not)
+		r.MayBeLess = r.MayBeLess || isUsed && softens(&l.sys.Nodes[node])
 	}
 	return r
 }

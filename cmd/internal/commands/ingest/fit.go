@@ -170,7 +170,7 @@ func fitIncidents(p *cli.Program, file string, incidents *history.History, f *fi
 		sys, _ = dsl.Load(f.update, p.Files.Texts[f.update], p.DSLOptions())
 	}
 	if sys != nil {
-		incidents.JoinDated(replay.HardDependencies(sys, incidents.Components, inModel, false /* wholeArrays */))
+		replay.JoinDated(incidents, sys, inModel)
 	}
 	logged := *incidents // keeps the incidents that are removed next
 	inherited := removeInherited(p, incidents, f.update, sys)

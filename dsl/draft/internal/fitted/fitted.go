@@ -20,6 +20,9 @@ func Apply(text []byte, f *history.Fit) (updated []byte, changes, absent []strin
 	doc := marked.Read(text)
 	named := withModelNames(doc, f)
 	_, params := History(named)
+	for i := range named.Components {
+		params = append(params, inPlaceOfGuesses(doc, &named.Components[i])...)
+	}
 	if deployRate := Releases(text, f); deployRate != nil {
 		params = append(params, *deployRate)
 	}
@@ -60,7 +63,7 @@ func withModelNames(doc *marked.Model, f *history.Fit) *history.Fit {
 	for _, c := range f.Components {
 		c.Name = names[c.Name]
 		if canTake(doc, &c, f.Monitored) {
-			named.Components = append(named.Components, c)
+			named.Components = append(named.Components, withoutOvercount(doc, c))
 		}
 	}
 	return &named
@@ -73,7 +76,7 @@ func canTake(doc *marked.Model, c *history.Component, monitored bool) bool {
 	if param == "" {
 		return true
 	}
-	if c.Failures == 0 && !c.Known {
+	if c.Failures == 0 && !c.Known && inPlaceOfGuesses(doc, c) == nil {
 		doc.Report("%s was not changed, because %s had no outage of its own.", param, c.Name)
 		return true
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/dsl"
 	"nines/dsl/draft/internal/defaults"
 	"nines/dsl/draft/internal/marked"
 	"nines/dsl/draft/internal/marker"
@@ -61,6 +62,56 @@ func sharedDeclarations(f *history.Fit, taken map[string]bool) (text string, nee
 		needs[member] = "needs " + strings.Join(groups, ", ") + "  # " + marker.Shared.String() + "\n"
 	}
 	return text, needs
+}
+
+// inPlaceOfGuesses returns new params for a component that failed only together with others. Its old params now describe
+// further failures, of which none was seen. So each is replaced if it gives more downtime than that evidence does.
+func inPlaceOfGuesses(doc *marked.Model, c *history.Component) (params []defaults.Param) {
+	fails := failsParam(doc, c.Name)
+	if fails == "" || c.WithShared == nil || c.Failures > 0 || c.Known {
+		return nil
+	}
+	add := func(name string, e history.Estimate) {
+		p := defaults.Param{Name: name}
+		p.Value, p.Low, p.High = formatEstimate(e)
+		params = append(params, p)
+	}
+	if guess, ok := durationOf(doc, fails); ok && guess < c.Every.Value {
+		add(fails, c.Every)
+	}
+	repair := repairBeside(doc, fails)
+	if guess, ok := durationOf(doc, repair); ok && guess > c.WithShared.Repair.Value && c.WithShared.Repair.Value > 0 {
+		add(repair, c.WithShared.Repair)
+	}
+	return params
+}
+
+// withoutOvercount makes the failures of c rarer and longer by c.Overcount, unless the model keeps its own repair time.
+func withoutOvercount(doc *marked.Model, c history.Component) history.Component {
+	fails := failsParam(doc, c.Name)
+	if c.Overcount <= 1 || fails != "" && doc.Blocks[repairBeside(doc, fails)] == nil {
+		return c
+	}
+	for _, e := range []*history.Estimate{&c.Every, &c.Repair} {
+		*e = history.Estimate{Value: e.Value * c.Overcount, Low: e.Low * c.Overcount, High: e.High * c.Overcount}
+	}
+	return c
+}
+
+// repairBeside returns the name of the param for the repair time that belongs to the param fails.
+func repairBeside(doc *marked.Model, fails string) string {
+	return declaredSpelling(doc, strings.TrimSuffix(fails, "-fails")+"-repair")
+}
+
+// durationOf returns the seconds of a param, if its value is a plain duration.
+func durationOf(doc *marked.Model, param string) (seconds float64, ok bool) {
+	for _, p := range syntax.OfType[*syntax.Param](doc.File.Statements) {
+		if p.Name.Text == param {
+			seconds, err := dsl.Duration(doc.SourceOf(p.Value))
+			return seconds, err == nil
+		}
+	}
+	return 0, false
 }
 
 // hasParts reports whether some failures of g were only a part of a service's outage.
@@ -143,8 +194,8 @@ func withShared(text []byte, f *history.Fit) (updated []byte, changes []string) 
 			"That keeps every downtime, but a member's own MTTF is only approximate.")
 	}
 	if members != nil && f.DividesOutages {
-		changes = append(changes, "Some outages count as several shared failures, because another service was down for "+
-			"a part of them. That keeps a service's downtime, but its MTTF and its outages may come out too short.")
+		changes = append(changes, "Some outages count as several failures, because only a part of them was shared. "+
+			"That keeps every downtime, but an MTTF and the outages may come out too short.")
 	}
 	words := func(text []byte) []string { return slices.Sorted(strings.FieldsSeq(string(text))) }
 	if slices.Equal(words(updated), words(text)) { // the lines have only moved
