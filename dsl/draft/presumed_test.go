@@ -111,3 +111,28 @@ func TestDefaultOffsets(t *testing.T) {
 		checkModel(t, removed, nil, []string{"2 of stateful-pod x 3"})
 	}
 }
+
+// TestUnreadSettingsProveNothing updates a released draft of three brokers. A low factor that the brokers may never read
+// must not change it.
+func TestUnreadSettingsProveNothing(t *testing.T) {
+	const (
+		good = `server.properties: "default.replication.factor=3\nmin.insync.replicas=2`
+		low  = "offsets.topic.replication.factor=1"
+	)
+	decode := func(files, command string) *topology.Topology {
+		top, _ := kubernetes.Decode(topology.File{Data: []byte(`{apiVersion: v1, kind: ConfigMap, metadata: {name: conf}, data: {` +
+			files + `}}
+--- {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: bus}, spec: {replicas: 3, template: {spec: {
+  volumes: [{name: v, configMap: {name: conf}}], containers: [{image: apache/kafka, args: ['` + command + `']}]}}}}`)})
+		return top
+	}
+	released := regexp.MustCompile(`; (proven|remarks[ \w]*)`).ReplaceAll(draft.New(decode(good+`"`, "")), nil)
+	for _, c := range []struct{ files, command, want string }{
+		{files: good + `", dev.properties: ` + low, want: "probe x 3"},
+		{files: good + `\n` + low + `"`, command: "sed s/^" + low + "// server.properties", want: "probe x 3"},
+		{files: good + `\n` + low + `"`, want: "!probe x 3"},
+	} {
+		updated, _ := draft.Update(released, decode(c.files, c.command))
+		checkModel(t, updated, nil, []string{c.want})
+	}
+}

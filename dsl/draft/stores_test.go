@@ -153,7 +153,8 @@ func TestNewsBringAGuess(t *testing.T) {
 	}
 }
 
-// TestGuessesStay checks that a guess outlives each answer. A second store that fits reopens only an open guess.
+// TestGuessesStay checks that a guess outlives each answer. So it does a second store that fits, or a caller of
+// the first, because the placeholder would be more available than a single instance.
 func TestGuessesStay(t *testing.T) {
 	const services = webWithHiddenAddress + uncalledPostgres
 	original := draft.New(decodeServices(t, services))
@@ -162,12 +163,10 @@ func TestGuessesStay(t *testing.T) {
 		if updated, changes := draft.Update(text, decodeServices(t, services)); string(updated) != string(text) {
 			t.Errorf("after %q, the same files change the model: %q", answer, changes)
 		}
-		updated, changes := draft.Update(text, decodeServices(t, services+"\n  other: {image: postgres:17}"))
-		placeholder := "!unknown-database"
-		if answer == "$0" {
-			placeholder = "needs unknown-database"
+		for _, added := range []string{"other: {image: postgres:17}", "job: {image: job, environment: {URL: 'postgres://pg'}}"} {
+			updated, changes := draft.Update(text, decodeServices(t, services+"\n  "+added))
+			checkModel(t, updated, changes, []string{"!unknown-database", "!needs other", "!still needs", "!Removed"})
 		}
-		checkModel(t, updated, changes, []string{placeholder, "!needs other", "!still needs"})
 	}
 }
 

@@ -202,7 +202,7 @@ func (r *decoder) buildTopology() *topology.Topology {
 			// from the usual setup of its software (s.agreement), and from whether it has automatic failover.
 			s.ReplicateWith(cmp.Or(s.primary, s.Name), s.agreement, s.tools)
 			if s.Partition != nil {
-				s.SetPartition(*s.Partition, *s.Partition)
+				s.setPartition()
 			}
 			s.Setting = r.scaleSetting(s)
 			s.Restart = r.restartSetting(s)

@@ -38,7 +38,7 @@ log4j.rootLogger=INFO
 -- conf/b.properties --
 default.replication.factor=3`)
 		s := top.Services[0]
-		if s.Partition.Replicas != c.factor || s.Presumed != nil || asks(top, "disagree") != c.isAsked {
+		if s.Partition.Replicas != c.factor || (s.Presumed != nil) != c.isAsked || asks(top, "disagree") != c.isAsked {
 			t.Errorf("%+v: got %+v, %+v and %+v", c, s.Partition, s.Presumed, top.Questions)
 		}
 	}

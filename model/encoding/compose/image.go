@@ -63,9 +63,11 @@ func (r *decoder) imageOf(s *service) image {
 // can compile these into the image. Its other hosts serve only the build.
 func (r *decoder) addEarlierVariables(s *service) {
 	isService := func(a topology.Address) bool { return r.servicesAt(s, a) != nil || a.Certain && a.Software() != "" }
+	isStore := func(word string) bool { return (&topology.Service{Name: word}).IsStore() }
 	var compiled []variable
 	for _, v := range s.image.earlier {
-		if slices.ContainsFunc(topology.Addresses(v.name, r.withHostName(s, v.value)), isService) {
+		namesStore := slices.ContainsFunc(topology.Words(v.name), isStore)
+		if namesStore || slices.ContainsFunc(topology.Addresses(v.name, r.withHostName(s, v.value)), isService) {
 			compiled = append(compiled, v)
 		}
 	}

@@ -21,7 +21,7 @@ func (r *decoder) readKafka(s *service) {
 		settings = append(settings, v.name+"="+v.value)
 	}
 	own := strings.Join(append(settings, r.commandOf(s)), "\n")
-	files := r.propertiesOf(s)
+	files, isNamed := r.propertiesOf(s)
 	plain := strings.Join(files, "\n") + "\n"
 	worst := plain + topology.WorstKafkaSettings(files) + own
 	s.kafka.Read(worst)
@@ -30,6 +30,11 @@ func (r *decoder) readKafka(s *service) {
 	}
 	s.Partition = &topology.Partition{}
 	s.Partition.Read(worst)
+	s.certainPartition = *s.Partition
+	if !isNamed && !topology.HasOneSource(append(files, own)) {
+		s.certainPartition = topology.Partition{}
+		s.certainPartition.Read(own)
+	}
 	var lastWins topology.Partition
 	lastWins.Read(plain + own)
 	if lastWins != *s.Partition {
@@ -39,7 +44,7 @@ func (r *decoder) readKafka(s *service) {
 
 // propertiesOf returns the texts of the files with a server's properties that s reads: those that its command names, or
 // else all that it mounts.
-func (r *decoder) propertiesOf(s *service) []string {
+func (r *decoder) propertiesOf(s *service) (texts []string, isNamed bool) {
 	command := strings.FieldsFunc(r.commandOf(s), func(c rune) bool { return strings.ContainsRune("/ \t\n\"';", c) })
 	var named, mounted []string
 	// The files of a store are not searched for calls, so it counts as no user, and an unread one hides no dependency.
@@ -61,9 +66,9 @@ func (r *decoder) propertiesOf(s *service) []string {
 		}
 	}
 	if named != nil {
-		return named
+		return named, true
 	}
-	return mounted
+	return mounted, false
 }
 
 // connectKafka gives all brokers of each cluster the same partition, and a call to its dedicated controllers. These
@@ -78,7 +83,8 @@ func (r *decoder) connectKafka(g *grouping) {
 		}
 	}
 	for set, members := range brokers {
-		partition := weakestPartition(members)
+		partition := weakestPartition(members, func(s *service) *topology.Partition { return s.Partition })
+		certain := weakestPartition(members, func(s *service) *topology.Partition { return &s.certainPartition })
 		voters := 0
 		for _, s := range controllers[set] {
 			partition.Controllers = 0 // unless a broker votes too
@@ -88,6 +94,7 @@ func (r *decoder) connectKafka(g *grouping) {
 		for _, s := range members {
 			if s.Partition != nil {
 				s.Partition = partition
+				s.certainPartition = *certain
 			}
 			if controllers[set] == nil {
 				continue
@@ -101,12 +108,21 @@ func (r *decoder) connectKafka(g *grouping) {
 	}
 }
 
+// setPartition completes the partition of the merged brokers s. Earlier releases read none of their files.
+func (s *service) setPartition() {
+	earlier := *s.Partition
+	earlier.Replicas = s.certainPartition.Replicas
+	earlier.InSync = s.certainPartition.InSync
+	earlier.Offsets = s.certainPartition.Offsets
+	s.SetPartition(*s.Partition, earlier)
+}
+
 // weakestPartition returns the lowest replication factor and the highest min.insync.replicas that any broker sets.
-func weakestPartition(brokers []*service) *topology.Partition {
+func weakestPartition(brokers []*service, partitionOf func(*service) *topology.Partition) *topology.Partition {
 	weakest := &topology.Partition{HasRacks: true}
 	unlisted := 0 // the controllers that have no list of voters
 	for _, s := range brokers {
-		p := cmp.Or(s.Partition, &topology.Partition{})
+		p := cmp.Or(partitionOf(s), &topology.Partition{})
 		if p.Replicas > 0 {
 			weakest.Replicas = min(cmp.Or(weakest.Replicas, p.Replicas), p.Replicas)
 		}

@@ -29,25 +29,26 @@ type service struct {
 	discoveredBy   variable            // the label or variable by which a proxy discovers it
 	publicHosts    []string            // the host names whose requests that proxy sends to it
 
-	isStore         bool               // it is a data store
-	isProxy         bool               // it forwards requests
-	isPooler        bool               // it forwards requests to a data store
-	agreement       topology.Agreement // how the replicas of its software work together
-	kafka           kraft.Server       // its role, if it runs Kafka
-	primary         string             // the name of the member that has its settings, if it is a merged store
-	tools           string             // the names that can show a failover tool
-	optional        bool               // its callers can do without it
-	mergedAsReplica bool               // it has been merged into another service as a replica
-	hasFollowers    bool               // other services have been merged into it
-	followsPrimary  bool               // its configuration names another store as its primary
-	watcher         string             // the failover tool that it runs beside a store, or ""
-	isWatcher       bool               // it fails over the store into which it is merged
-	isTwin          bool               // only its likeness to another service suggests that it is a replica
-	leftOutReason   string             // why the model omits it, such as topology.Job; "" if requests may need it
-	inactiveStore   bool               // it is a data store whose profile is not active
-	isKept          bool               // it would be left out, but is the chosen entry or is called by that
-	code            string             // the result of codeOf, if it may be a twin
-	maybeJob        bool               // it is left out only because its name or command suggests a job
+	isStore          bool               // it is a data store
+	isProxy          bool               // it forwards requests
+	isPooler         bool               // it forwards requests to a data store
+	agreement        topology.Agreement // how the replicas of its software work together
+	kafka            kraft.Server       // its role, if it runs Kafka
+	certainPartition topology.Partition // Partition, without the files that it may not read
+	primary          string             // the name of the member that has its settings, if it is a merged store
+	tools            string             // the names that can show a failover tool
+	optional         bool               // its callers can do without it
+	mergedAsReplica  bool               // it has been merged into another service as a replica
+	hasFollowers     bool               // other services have been merged into it
+	followsPrimary   bool               // its configuration names another store as its primary
+	watcher          string             // the failover tool that it runs beside a store, or ""
+	isWatcher        bool               // it fails over the store into which it is merged
+	isTwin           bool               // only its likeness to another service suggests that it is a replica
+	leftOutReason    string             // why the model omits it, such as topology.Job; "" if requests may need it
+	inactiveStore    bool               // it is a data store whose profile is not active
+	isKept           bool               // it would be left out, but is the chosen entry or is called by that
+	code             string             // the result of codeOf, if it may be a twin
+	maybeJob         bool               // it is left out only because its name or command suggests a job
 
 	callIndex    map[string]int  // the index in Calls, by the name of the callee
 	routes       map[string]bool // the callees that its own configuration files name, outside any group of servers

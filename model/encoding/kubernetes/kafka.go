@@ -3,6 +3,7 @@ package kubernetes
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"nines/model/encoding/internal/kraft"
 	"nines/model/encoding/topology"
@@ -17,7 +18,7 @@ func (s settings) worstForKafka() string {
 }
 
 // readPartition gives the brokers p the replication settings of their first workload. If its files disagree, earlier
-// releases presumed that the last one counts.
+// releases presumed that the last one counts, and they ignored the factor for offsets.
 func (d *decoder) readPartition(p *pool) {
 	w := p.workloads[0]
 	s := d.settingsOf(w, w.main)
@@ -26,6 +27,12 @@ func (d *decoder) readPartition(p *pool) {
 	last.Read(s.text())
 	if worst != last {
 		d.topology.AskAboutFiles(p.Name)
+	}
+	var own topology.Partition
+	own.Read(strings.Join(slices.Concat(s.imported, s.own), "\n"))
+	mayBeUnread := own.Offsets == 0 && !topology.HasOneSource(slices.Concat(s.fileTexts(), s.own))
+	if mayBeUnread && last.Offsets < topology.DefaultOffsets {
+		last.Offsets = 0
 	}
 	p.SetPartition(worst, last)
 	_, replicas := p.Partition.Size(p.Instances)

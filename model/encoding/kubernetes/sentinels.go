@@ -83,12 +83,10 @@ func (d *decoder) connectSentinels() {
 			d.addCall(p, store.Name, topology.Call{Source: sentinelTool, Pos: p.Pos})
 		}
 		if isGuessed[store] {
-			d.topology.Assume(store.Name, "the clients of the sentinels need "+store.Name+
-				" without a failover, because a script hides which primary they watch",
-				"give it all replicas, and `fails every crash repair 30s` for the failover.")
-		} else {
-			d.failOver(append([]*pool{store}, replicas[store]...), watchers[store])
+			d.topology.Assume(store.Name, "the sentinels watch "+store.Name+", although a script hides their primary",
+				"replace "+store.Name+" in the `needs` of their clients.")
 		}
+		d.failOver(append([]*pool{store}, replicas[store]...), watchers[store])
 	}
 	for _, p := range d.pools {
 		d.callWatchedStores(p, sentinels)

@@ -103,6 +103,15 @@ func WorstKafkaSettings(files []string) (properties string) {
 	return properties
 }
 
+// offsetsName matches the name of the replication factor for offsets anywhere, such as in a script that edits it.
+var offsetsName = lazyRegexp(`(?i)offsets[._]topic[._]replication[._]factor`)
+
+// HasOneSource reports whether at most one of some files and commands has a say in the settings of a Kafka server.
+func HasOneSource(texts []string) bool {
+	isSilent := func(text string) bool { return !ConfiguresKafka(text) && !offsetsName().MatchString(text) }
+	return len(slices.DeleteFunc(slices.Clone(texts), isSilent)) <= 1
+}
+
 // AskAboutFiles asks about a Kafka server for which WorstKafkaSettings has decided.
 func (t *Topology) AskAboutFiles(server string) {
 	q := Assume(server, server+" has the worse of the settings on which its configuration files disagree",
@@ -136,11 +145,11 @@ func (p Partition) spare(brokers int) int {
 }
 
 // SetPartition gives the brokers s the weaker of p and the topic of offsets. earlier is p as earlier releases read it,
-// which differs only if configuration files disagree. A model of theirs keeps its partition unless the files prove it
-// wrong. The default factor for offsets is no such proof, whether or not the files spell it out.
+// which differs only if the settings in effect are in doubt. A model of theirs keeps its partition unless the files
+// prove it wrong. The default factor for offsets is no such proof, whether or not the files spell it out.
 func (s *Service) SetPartition(p, earlier Partition) {
 	s.Partition = p.orOffsets(s.Instances)
-	presumed := Presumption{Kind: PresumedPartition, Why: "its configuration files disagree", Partition: &earlier}
+	presumed := Presumption{Kind: PresumedPartition, Why: "its settings disagree", Partition: &earlier}
 	if p == earlier {
 		presumed.Why = fmt.Sprintf("the offsets of its consumers have %d replicas", DefaultOffsets)
 	}

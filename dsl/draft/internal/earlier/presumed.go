@@ -54,7 +54,7 @@ func isInModel(doc *marked.Model, p topology.Presumption, s *topology.Service, n
 	}
 	switch p.Kind {
 	case topology.PresumedFailover:
-		return was.Instances == p.Instances
+		return was.Instances > s.Instances
 	case topology.PresumedSpread:
 		return was.Spread == p.Spread
 	}

@@ -87,9 +87,7 @@ func WithHiddenStores(
 	isReopened := g.reopened(hints)
 	for _, hint := range hints {
 		stores := g.storesOfLastImport(hint)
-		// A guess that has lost its basis gives way only to the placeholder, because no dependency would be too hopeful.
-		mayChange := stores == nil || hint.For != "" && outline.HasOpenGuess(doc, hint.Caller, o.NameOf(stores[0].Name))
-		if isReopened[hint.Question] && mayChange {
+		if isReopened[hint.Question] && (stores == nil || g.givesWay(stores[0], hint)) {
 			stores = g.freeStores(hint)
 		}
 		caller := g.services[hint.Caller]
@@ -178,6 +176,13 @@ func (g *storeGuesser) freeStores(hint outline.DatabaseHint) (stores []*topology
 		}
 	}
 	return stores
+}
+
+// givesWay reports whether an open guess is dropped once it has lost its basis. Another guess or the placeholder must take
+// its place, because no dependency would be too hopeful. So would the placeholder for a store without replicas.
+func (g *storeGuesser) givesWay(guess *topology.Service, hint outline.DatabaseHint) bool {
+	isOpen := hint.For != "" && outline.HasOpenGuess(g.doc, hint.Caller, g.outline.NameOf(guess.Name))
+	return isOpen && (guess.Instances > 1 || len(g.freeStores(hint)) == 1)
 }
 
 // storesOfLastImport returns the stores that a setting can lead to, and that its service called at the last import.

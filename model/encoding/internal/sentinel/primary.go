@@ -21,7 +21,7 @@ const (
 // hostAfter returns a pattern for the host after a directive or a variable, outside a comment.
 func hostAfter(prefix string) func() *regexp.Regexp {
 	return sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`(?im)` + comment + `|(?:` + prefix + `)["']?([\w.$%{(-]+)`)
+		return regexp.MustCompile(`(?im)` + comment + `|(?:` + prefix + `)["']?([\w.$%{(\x60-]+)`)
 	})
 }
 
@@ -54,7 +54,7 @@ func MakesReplica(settings string) bool {
 }
 
 // IsVariable reports whether a host is one that only a running script knows.
-func IsVariable(host string) bool { return strings.ContainsAny(host, "$%{(") }
+func IsVariable(host string) bool { return strings.ContainsAny(host, "$%{(`") }
 
 // hostsIn returns the hosts that a pattern finds, after filling in the variables to which a script assigns a plain word.
 func hostsIn(settings string, pattern *regexp.Regexp) (hosts []string) {
