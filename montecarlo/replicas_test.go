@@ -67,6 +67,7 @@ func TestSortedReplicasKeepTheirTimers(t *testing.T) {
 func TestSortedReplicasMatchTheChain(t *testing.T) {
 	for _, text := range []string{
 		"pool p { 12 of vm x 16 }\ncommon cause 5% among p",
+		"component node[16] { fails every 90d repair 1h }\nsystem p = 12 of node\ncommon cause 5% among node",
 		"pool p { 15 of vm x 16 }\nshock every 20y hits p each 30% repair 2h",
 	} {
 		text = "component vm { fails every 90d repair 1h }\n" + text + "\nservice s { needs p }"

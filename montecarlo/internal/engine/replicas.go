@@ -55,11 +55,11 @@ func (p *Program) findReplicas() {
 	}
 }
 
-// isSortable reports whether only one group depends on part, and the part remembers nothing while it is up.
+// isSortable reports whether only one gate depends on part and counts it, and the part remembers nothing while it is up.
 func (p *Program) isSortable(part int) bool {
 	const partFields = "Name Title Kind Bought StandIn Template Group Owner Place Modes Automaton " +
 		"Capacity Health Declared Observer Returns Pos"
-	if !p.Graph.Places[part].OnlyCounted || !hasOnlyFields(&p.Sys.Parts[part], partFields) {
+	if p.Graph.CounterOf(part) == model.None || !hasOnlyFields(&p.Sys.Parts[part], partFields) {
 		return false
 	}
 	remembers := func(c model.Clock) bool { return !Memoryless(c.Law) || c.Shift != nil }
@@ -69,7 +69,7 @@ func (p *Program) isSortable(part int) bool {
 // areInterchangeable reports whether the sortable parts a and b can swap their states without any effect.
 func (p *Program) areInterchangeable(a, b int) bool {
 	x, y := &p.Sys.Parts[a], &p.Sys.Parts[b]
-	if p.Parts[a].FirstAlike != p.Parts[b].FirstAlike || p.Graph.Places[a].Group != p.Graph.Places[b].Group {
+	if p.Parts[a].FirstAlike != p.Parts[b].FirstAlike || p.Graph.CounterOf(a) != p.Graph.CounterOf(b) {
 		return false
 	}
 	if x.Place != y.Place || x.Capacity != y.Capacity || x.Observer != y.Observer {

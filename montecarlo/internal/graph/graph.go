@@ -141,16 +141,34 @@ func New(sys *model.System) *Graph {
 // such part, it sets OnlyCounted in g.Places, and stores the edge to that group there.
 func (g *Graph) findCountedParts() {
 	for i := range g.Places {
-		at := &g.Places[i]
-		if len(at.Leaves) != 1 || len(at.Inside) > 0 {
-			continue
-		}
-		leaf := &g.Nodes[at.Leaves[0]]
-		at.OnlyCounted = len(leaf.Parents) == 1 && leaf.Parents[0].link == member && leaf.Targets == nil
-		if at.OnlyCounted {
-			at.Group = leaf.Parents[0]
+		if e, isOnly := g.onlyEdgeOf(i); isOnly && e.link == member {
+			g.Places[i].OnlyCounted = true
+			g.Places[i].Group = e
 		}
 	}
+}
+
+// onlyEdgeOf returns the edge to the one node that depends on part. isOnly is false if anything else does.
+func (g *Graph) onlyEdgeOf(part int) (e edge, isOnly bool) {
+	at := &g.Places[part]
+	if len(at.Leaves) != 1 || len(at.Inside) > 0 {
+		return edge{}, false
+	}
+	leaf := &g.Nodes[at.Leaves[0]]
+	if len(leaf.Parents) != 1 || leaf.Targets != nil {
+		return edge{}, false
+	}
+	return leaf.Parents[0], true
+}
+
+// CounterOf returns the node that alone depends on part, if it treats all its children alike. Otherwise it returns
+// model.None.
+func (g *Graph) CounterOf(part int) int32 {
+	e, isOnly := g.onlyEdgeOf(part)
+	if isOnly && (e.link == member || e.link == hard && g.Nodes[e.Node].kind == model.AtLeast) {
+		return e.Node
+	}
+	return model.None
 }
 
 // rankNodes sets the rank of each node to its position when the nodes are sorted by strongly connected component. It
