@@ -105,6 +105,11 @@ func (v *Version) addComparedLives(ctx context.Context, names lifeNames, watched
 	}
 	add(v.Analyzer, names.asJudged)
 	if names.whole != nil {
+		for i, r := range v.Found.Results {
+			if slices.Contains(names.whole, r.Target.Name) { // It has what the verdicts saw of a mission.
+				v.Found.Results[i].Life = nil
+			}
+		}
 		add(v.withoutMission(), names.whole)
 	}
 }

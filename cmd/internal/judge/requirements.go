@@ -21,11 +21,11 @@ type RequirementChange struct {
 	Kept   *model.Requirement
 	IfKept *model.Verdict
 
-	OtherLife bool // both verdicts are on averages over a life, but a mission ends these lives at different times
+	OtherLife bool // the verdicts are on averages over times that a mission ends differently
 
 	Loosened bool // After demands less than Before, which is also listed as removed
 
-	// For a requirement that neither version meets.
+	// For a requirement that neither version meets, or that the new one meets only because a mission ends its life.
 	Worse      bool // the new version misses it by more
 	MaybeWorse bool // the results are too imprecise to tell
 

@@ -102,7 +102,7 @@ type (
 		IfKept *report.Requirement `json:"if_kept,omitempty"`                                       // for a removed requirement, the verdict that the new version would get; absent if that version lacks the service or the components
 		Margin string              `json:"margin,omitempty" schema:"worsens unknown"`               // for a requirement that neither version meets: worsens if the new version is further from it, unknown if the results are too imprecise to tell, and otherwise absent
 
-		OtherLife bool `json:"other_life,omitempty"` // the two values are averages over lives that a mission ends at different times, so they cannot be compared
+		OtherLife bool `json:"other_life,omitempty"` // the two values are averages over times that a mission ends differently, so they cannot be compared
 	}
 	cutChange struct {
 		Name        string   `json:"name"`                                              // the name of the service or system
