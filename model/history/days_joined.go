@@ -18,18 +18,19 @@ type dateAndLength struct {
 
 func (w *datedRow) key() dateAndLength { return dateAndLength{date: w.date.Unix(), length: w.length} }
 
-// joinRows returns the sorted rows, with those of one incident combined. An incident has each component only once.
+// joinRows returns the sorted rows, with those of one incident combined. An incident has each component only once, and
+// none beside a dependency of only some of its requests.
 func joinRows(rows []*datedRow, components []string, needs, whole map[string][]string) []*datedRow {
 	links := recurringPairs(rows, components)
-	for name := range links {
-		links[name] = slices.DeleteFunc(links[name], func(other string) bool {
-			return slices.Contains(needs[name], other) || slices.Contains(needs[other], name)
-		})
-	}
+	partial := map[string][]string{} // in both directions
 	for _, name := range components {
-		for _, dependency := range whole[name] {
-			links[name] = append(links[name], dependency)
-			links[dependency] = append(links[dependency], name)
+		for _, dependency := range needs[name] {
+			relation := partial
+			if slices.Contains(whole[name], dependency) {
+				relation = links
+			}
+			relation[name] = append(relation[name], dependency)
+			relation[dependency] = append(relation[dependency], name)
 		}
 	}
 	if len(links) == 0 {
@@ -62,7 +63,7 @@ func joinRows(rows []*datedRow, components []string, needs, whole map[string][]s
 		}
 		for k := 0; k < len(w.incidents); k++ { // the list grows
 			for _, name := range links[w.incidents[k].Component] {
-				if has[name] {
+				if has[name] || slices.ContainsFunc(partial[name], func(other string) bool { return has[other] }) {
 					continue
 				}
 				s := slot{dateAndLength: w.key(), component: name}

@@ -86,10 +86,16 @@ func inPlaceOfGuesses(doc *marked.Model, c *history.Component) (params []default
 	return params
 }
 
-// withoutOvercount makes the failures of c rarer and longer by c.Overcount, unless the model keeps its own repair time.
+// keepsLengths reports whether the outages of a component must not be made longer. The model may have its own repair
+// time, or ride out short outages.
+func keepsLengths(doc *marked.Model, component string) bool {
+	fails := failsParam(doc, component)
+	return fails != "" && doc.Blocks[repairBeside(doc, fails)] == nil || marked.WordsOf(doc.Code)["tolerates"]
+}
+
+// withoutOvercount makes the failures of c rarer and longer by c.Overcount, if the model allows that.
 func withoutOvercount(doc *marked.Model, c history.Component) history.Component {
-	fails := failsParam(doc, c.Name)
-	if c.Overcount <= 1 || fails != "" && doc.Blocks[repairBeside(doc, fails)] == nil {
+	if c.Overcount <= 1 || keepsLengths(doc, c.Name) {
 		return c
 	}
 	for _, e := range []*history.Estimate{&c.Every, &c.Repair} {
@@ -193,9 +199,10 @@ func withShared(text []byte, f *history.Fit) (updated []byte, changes []string) 
 		changes = append(changes, "Where members were down in turn, each set of them counts as a part of one failure. "+
 			"That keeps every downtime, but a member's own MTTF is only approximate.")
 	}
-	if members != nil && f.DividesOutages {
+	isOvercounted := func(c history.Component) bool { return c.Overcount > 1 && keepsLengths(doc, names[c.Name]) }
+	if members != nil && (f.DividesOutages || slices.ContainsFunc(f.Components, isOvercounted)) {
 		changes = append(changes, "Some outages count as several failures, because only a part of them was shared. "+
-			"That keeps every downtime, but an MTTF and the outages may come out too short.")
+			"That keeps each member's downtime, but an MTTF and the outages may come out too short.")
 	}
 	words := func(text []byte) []string { return slices.Sorted(strings.FieldsSeq(string(text))) }
 	if slices.Equal(words(updated), words(text)) { // the lines have only moved
