@@ -153,8 +153,7 @@ func TestNewsBringAGuess(t *testing.T) {
 	}
 }
 
-// TestGuessesStay checks that a guess outlives each answer. So it does a second store that fits, or a caller of
-// the first, because the placeholder would be more available than a single instance.
+// TestGuessesStay checks that a guess outlives each answer. A second store that fits reopens only an open guess.
 func TestGuessesStay(t *testing.T) {
 	const services = webWithHiddenAddress + uncalledPostgres
 	original := draft.New(decodeServices(t, services))
@@ -163,10 +162,12 @@ func TestGuessesStay(t *testing.T) {
 		if updated, changes := draft.Update(text, decodeServices(t, services)); string(updated) != string(text) {
 			t.Errorf("after %q, the same files change the model: %q", answer, changes)
 		}
-		for _, added := range []string{"other: {image: postgres:17}", "job: {image: job, environment: {URL: 'postgres://pg'}}"} {
-			updated, changes := draft.Update(text, decodeServices(t, services+"\n  "+added))
-			checkModel(t, updated, changes, []string{"!unknown-database", "!needs other", "!still needs", "!Removed"})
+		updated, changes := draft.Update(text, decodeServices(t, services+"\n  other: {image: postgres:17}"))
+		placeholder := "!unknown-database"
+		if answer == "$0" {
+			placeholder = "needs unknown-database"
 		}
+		checkModel(t, updated, changes, []string{placeholder, "!needs other", "!still needs"})
 	}
 }
 
@@ -229,4 +230,29 @@ func TestRewordedGuess(t *testing.T) {
 	original = strings.Replace(original, "needs pg", "needs pg  # [unconfirmed] other words", 1)
 	text, changes := draft.Update([]byte(original), decodeServices(t, webWithHiddenAddress+uncalledPostgres))
 	checkModel(t, text, changes, []string{"needs pg", "!still needs"})
+}
+
+// TestGuessOfSinglePod checks that a guess stays if the placeholder would be more available.
+func TestGuessOfSinglePod(t *testing.T) {
+	const shop = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {template: {spec: {containers:
+  [{image: web, env: [{name: DATABASE_URL, valueFrom: {secretKeyRef: {name: s, key: url}}}]}]}}}}
+--- {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: pg}, spec: {template: {spec: {containers: [{image: postgres}]}}}}
+--- {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: other}, spec: {template: {spec: {containers: [{image: postgres}]}}}}`
+	before, _ := kubernetes.Decode(topology.File{Data: []byte(shop[:strings.LastIndex(shop, "---")])})
+	after, _ := kubernetes.Decode(topology.File{Data: []byte(shop)})
+	updated, changes := draft.Update(draft.New(before), after)
+	checkModel(t, updated, changes, []string{"needs pg", "!unknown-database", "!Removed"})
+}
+
+// TestOwnFailoverStays checks that a failover which the user has described is not added again.
+func TestOwnFailoverStays(t *testing.T) {
+	const services = "\n  kv: {image: redis}"
+	const watched = services + `
+  replica: {image: redis, command: redis-server --replicaof kv 6379}
+  sentinel: {image: bitnami/redis-sentinel, scale: 3, environment: [REDIS_MASTER_HOST=kv]}`
+	text := string(draft.New(decodeServices(t, services)))
+	for edit, want := range map[string]string{"": "during a failover", "fails every crash repair 20s\n": "!repair 30s  # down"} {
+		updated, changes := draft.Update([]byte(strings.Replace(text, "no deploys\n", edit+"no deploys\n", 1)), decodeServices(t, watched))
+		checkModel(t, updated, changes, []string{want})
+	}
 }

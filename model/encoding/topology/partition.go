@@ -149,7 +149,8 @@ func (p Partition) spare(brokers int) int {
 // prove it wrong. The default factor for offsets is no such proof, whether or not the files spell it out.
 func (s *Service) SetPartition(p, earlier Partition) {
 	s.Partition = p.orOffsets(s.Instances)
-	presumed := Presumption{Kind: PresumedPartition, Why: "its settings disagree", Partition: &earlier}
+	presumed := Presumption{Kind: PresumedPartition, Partition: &earlier}
+	presumed.Why = "the files do not show which of its settings are in effect"
 	if p == earlier {
 		presumed.Why = fmt.Sprintf("the offsets of its consumers have %d replicas", DefaultOffsets)
 	}

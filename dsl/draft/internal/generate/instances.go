@@ -223,16 +223,8 @@ func RequiredInstances(s *topology.Service) int {
 // The shared node counts only in Kubernetes, for a service that has a spare replica and no rule to spread its
 // replicas. The result is "" if none of these events applies.
 func (d *Drafter) CommonFailures(s *topology.Service) string {
-	text := ""
+	text := d.Failovers(s)
 	imported := marker.Marker{Tag: marker.Imported} // ends the comment of a line that a later update may remove
-	if s.Agreement == topology.Primary && s.Instances > 1 {
-		// A standby would be more accurate, but a dozen of them in one cluster are too much for the exact engine.
-		text = fmt.Sprintf("fails every %s repair %s  %s\n", d.Param("crash"), d.failoverTime(s),
-			imported.SuffixComment("down during a failover of the primary"))
-		if d.Topology.Platform == topology.Kubernetes {
-			text += fmt.Sprintf("fails every %s repair %s\n", d.Param("node"), d.failoverTime(s))
-		}
-	}
 	hasSpare := s.Instances > RequiredInstances(s)
 	if d.Topology.Platform == topology.Kubernetes && s.Spread == topology.Anywhere && s.Node == "" && hasSpare {
 		// "together" is the share of node failures that take down all replicas.
@@ -250,6 +242,20 @@ func (d *Drafter) CommonFailures(s *topology.Service) string {
 	}
 	if s.Recreated && HasDeploys(*s) {
 		text += d.DeployOutage(PlusStartDelay(s))
+	}
+	return text
+}
+
+// Failovers returns the first of the CommonFailures, which are those for a failover of the primary of s.
+func (d *Drafter) Failovers(s *topology.Service) string {
+	if s.Agreement != topology.Primary || s.Instances <= 1 {
+		return ""
+	}
+	// A standby would be more accurate, but a dozen of them in one cluster are too much for the exact engine.
+	text := fmt.Sprintf("fails every %s repair %s  %s\n", d.Param("crash"), d.failoverTime(s),
+		marker.Marker{Tag: marker.Imported}.SuffixComment("down during a failover of the primary"))
+	if d.Topology.Platform == topology.Kubernetes {
+		text += fmt.Sprintf("fails every %s repair %s\n", d.Param("node"), d.failoverTime(s))
 	}
 	return text
 }

@@ -1,6 +1,7 @@
 package merge
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -111,6 +112,13 @@ func (u *update) updateCommonFailures(b *marked.Block, before, s *topology.Servi
 	event := func(line string) string { // such as "fails every node / together"
 		event, _, _ := strings.Cut(marked.LineKey(line), " repair ")
 		return event
+	}
+	if failovers := u.drafter.Failovers(s); failovers != "" && u.drafter.Failovers(before) == "" {
+		isFailover := func(line string) bool { return event(line) == event(failovers) }
+		if slices.ContainsFunc(slices.Collect(strings.Lines(u.doc.SourceOf(b.Statement))), isFailover) {
+			u.doc.Report("%s has a failover in the files, but you have described it. The model's value was kept.", b.Name)
+			newLines = strings.TrimPrefix(newLines, failovers)
+		}
 	}
 	edited := map[string]bool{} // the events whose lines the user has edited or deleted
 	old := map[string]bool{}    // the keys of the lines that applied at the last import

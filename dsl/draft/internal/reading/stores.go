@@ -53,6 +53,7 @@ type storeGuesser struct {
 	doc      *marked.Model
 	outline  *outline.Outline
 	review   *gaps.Review
+	platform topology.Platform
 	services map[string]*topology.Service // by the name in the model
 	stores   []*topology.Service          // those that the files define
 	callers  map[string][]string          // by the name in the model, without the guesses
@@ -130,6 +131,7 @@ func newStoreGuesser(doc *marked.Model, t *topology.Topology, o *outline.Outline
 		doc:      doc,
 		outline:  o,
 		review:   gaps.NewReview(doc, doc.Record.Notes),
+		platform: t.Platform,
 		services: map[string]*topology.Service{},
 		isTaken:  map[string]bool{},
 		named:    map[string][]string{},
@@ -179,10 +181,11 @@ func (g *storeGuesser) freeStores(hint outline.DatabaseHint) (stores []*topology
 }
 
 // givesWay reports whether an open guess is dropped once it has lost its basis. Another guess or the placeholder must take
-// its place, because no dependency would be too hopeful. So would the placeholder for a store without replicas.
+// its place, because no dependency would be too hopeful. So would the placeholder for a single pod.
 func (g *storeGuesser) givesWay(guess *topology.Service, hint outline.DatabaseHint) bool {
 	isOpen := hint.For != "" && outline.HasOpenGuess(g.doc, hint.Caller, g.outline.NameOf(guess.Name))
-	return isOpen && (guess.Instances > 1 || len(g.freeStores(hint)) == 1)
+	isSinglePod := g.platform == topology.Kubernetes && guess.Instances <= 1
+	return isOpen && (!isSinglePod || len(g.freeStores(hint)) == 1)
 }
 
 // storesOfLastImport returns the stores that a setting can lead to, and that its service called at the last import.
