@@ -100,7 +100,7 @@ type (
 		Before *report.Requirement `json:"before,omitempty"`                                        // the verdict on the old version; absent if the requirement was added
 		After  *report.Requirement `json:"after,omitempty"`                                         // the verdict on the new version; absent if the requirement was removed
 		IfKept *report.Requirement `json:"if_kept,omitempty"`                                       // for a removed requirement, the verdict that the new version would get; absent if that version lacks the service or the components
-		Margin string              `json:"margin,omitempty" schema:"worsens unknown"`               // for a requirement that neither version meets: worsens if the new version is further from it, unknown if the results are too imprecise to tell, and otherwise absent
+		Margin string              `json:"margin,omitempty" schema:"worsens unknown"`               // for a requirement that neither version meets, or that is met only because a mission ends a life: worsens if the new version is further from it, unknown if the results are too imprecise to tell, and otherwise absent
 
 		OtherLife bool `json:"other_life,omitempty"` // the two values are averages over times that a mission ends differently, so they cannot be compared
 	}

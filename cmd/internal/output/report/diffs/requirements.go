@@ -221,6 +221,9 @@ func (c requirementChange) row() layout.RequirementRow {
 	if c.missedByMore() && was.Measured == is.Measured {
 		row.Answer = append(row.Answer, hiddenWorsening(is.ModelMeasure())...)
 	}
+	if c.OtherLife && c.Margin == howWorsens {
+		row.Answer = append(row.Answer, "over the whole life, it is worse than before")
+	}
 	if c.After == nil {
 		row.Answer = append(row.Answer, "as the old version required")
 	}
