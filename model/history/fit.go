@@ -75,7 +75,8 @@ type Component struct {
 
 	// Overcount is above 1 if some Failures are only the rest of a shared outage. With Every and Repair multiplied by it,
 	// the component keeps both its downtime and its number of outages.
-	Overcount float64
+	Overcount  float64
+	HasSurplus bool // it has too many outages even then, because nearly all were shared in part
 
 	repairVariance float64 // the relative variance of the observed mean of the lost times
 }
@@ -99,8 +100,8 @@ type Fit struct {
 
 	Monitored bool // the history comes from FromMonitoring, so the failures include bad deploys and all other causes
 
-	// DividesOutages says that some outage of Options.Together counts as more than one, because some services or
-	// members were down for only a part of it.
+	// DividesOutages says that some outage of Options.Together counts as more than one, because a part of it is also an
+	// outage of another service.
 	DividesOutages bool
 }
 

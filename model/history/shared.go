@@ -151,7 +151,7 @@ func (f *Fit) setOvercount(c *Component, overlaps []Overlap) {
 			alone -= g.Count
 		}
 	}
-	f.DividesOutages = f.DividesOutages || alone < leastAlone*all
+	c.HasSurplus = alone < leastAlone*all
 	c.Overcount = float64(c.Failures) / max(alone, leastAlone*all)
 }
 

@@ -199,7 +199,9 @@ func withShared(text []byte, f *history.Fit) (updated []byte, changes []string) 
 		changes = append(changes, "Where members were down in turn, each set of them counts as a part of one failure. "+
 			"That keeps every downtime, but a member's own MTTF is only approximate.")
 	}
-	isOvercounted := func(c history.Component) bool { return c.Overcount > 1 && keepsLengths(doc, names[c.Name]) }
+	isOvercounted := func(c history.Component) bool {
+		return c.HasSurplus || c.Overcount > 1 && keepsLengths(doc, names[c.Name])
+	}
 	if members != nil && (f.DividesOutages || slices.ContainsFunc(f.Components, isOvercounted)) {
 		changes = append(changes, "Some outages count as several failures, because only a part of them was shared. "+
 			"That keeps each member's downtime, but an MTTF and the outages may come out too short.")
