@@ -10,10 +10,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log"
 	"maps"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -57,6 +59,8 @@ func choices[V any](m map[string]V) string { return strings.Join(slices.Sorted(m
 type bench struct {
 	program string
 	folder  string // for generated models and for reports
+
+	patience time.Duration // if not 0, a command that takes longer is stopped, and costs +Inf seconds
 }
 
 // generate writes model n of a family to a file, and returns its path.
@@ -86,13 +90,16 @@ func (b bench) run(command, model string) cost {
 	case "report":
 		args = append(args, "-o", filepath.Join(b.folder, "report.html"))
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), killAfter)
+	ctx, cancel := context.WithTimeout(context.Background(), cmp.Or(b.patience, killAfter))
 	defer cancel()
 	cmd := exec.CommandContext(ctx, b.program, args...)
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=1")
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	err := cmd.Run()
+	if b.patience > 0 && ctx.Err() != nil {
+		return cost{seconds: math.Inf(1)}
+	}
 	const missed, undecided = 1, 3 // these exit codes are answers too
 	if code := cmd.ProcessState.ExitCode(); err != nil && code != missed && code != undecided {
 		log.Fatalf("%v: %v\n%s", cmd.Args, err, stderr.String())

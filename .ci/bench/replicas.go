@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
 
 // replicaFamilies has small models that each use one feature with n replicas or domains. They show whether the time of
@@ -103,8 +104,9 @@ func ring(n int) string {
 	return g.String()
 }
 
-// replicasTable measures the main commands on each of replicaFamilies, at three sizes.
+// replicasTable measures the main commands on each of replicaFamilies, at three sizes. +Inf means over 15 seconds.
 func replicasTable(b bench) {
+	b.patience = 15 * time.Second
 	commands := []string{"check", "eval", "explain"}
 	heading := []string{"Family"}
 	for _, command := range commands {
