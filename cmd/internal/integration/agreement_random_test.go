@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"nines/cmd/internal/langtest"
@@ -19,6 +20,10 @@ require s.unavailability <= 50%
 require s.outages <= 100000/y
 `
 	langtest.ForSeeds(t, modeltest.Sample(modeltest.Cases(1, 3), 100), func(t *testing.T, m langtest.Model) {
+		additions := additions
+		if strings.Contains(m.Text, "excluding maintenance") { // Then all requirements must exclude it.
+			additions = strings.NewReplacer("%\n", "% excluding maintenance\n", "/y\n", "/y excluding maintenance\n").Replace(additions)
+		}
 		folder := t.TempDir()
 		file := filepath.Join(folder, "random.nines")
 		for name, text := range map[string]string{"random.nines": m.Text + additions, langtest.SampleFile: langtest.Samples} {
