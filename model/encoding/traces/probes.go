@@ -33,10 +33,12 @@ var (
 	probeWords = strings.Fields(`alive exporter health heartbeat live liveness metrics monitor ping probe prometheus
 		readiness ready status up`)
 
-	// everydayWords are the probeWords that must be a whole word of the user agent. The others can begin a longer word,
-	// and so can monitorWords.
-	everydayWords = strings.Fields("alive live ready up")
-	monitorWords  = strings.Fields("updown uptime uptrends")
+	// monitorWords are no everyday words, so they also count at the start of a longer word of the user agent.
+	monitorWords = strings.Fields(`exporter healthcheck healthmonitor healthprobe heartbeat liveness monitor pingdom prober
+		prometheus readiness statuscake updown uptime uptrends`)
+
+	// programEnding matches what makes one of the probeWords the name of a program, as in "pinger", but not "healthcare".
+	programEnding = regexp.MustCompile(`(agent|bot|check(er|s)?|collector|d|er|scraper|z)?\d*$`)
 
 	// firstHump matches the first word of a name such as HealthAgent.
 	firstHump = regexp.MustCompile(`^[A-Z]?[a-z]+`)
@@ -93,13 +95,8 @@ func probeBy(agent string) probeKind {
 	for word := range strings.FieldsFuncSeq(agent, isSeparator) {
 		first := strings.ToLower(firstHump.FindString(word))
 		word = strings.ToLower(word)
-		matches := func(probe string) bool {
-			if slices.Contains(everydayWords, probe) {
-				return first == probe || strings.TrimRightFunc(word, unicode.IsDigit) == probe
-			}
-			return strings.HasPrefix(word, probe)
-		}
-		if slices.ContainsFunc(probeWords, matches) || slices.ContainsFunc(monitorWords, matches) {
+		isMonitor := slices.ContainsFunc(monitorWords, func(start string) bool { return strings.HasPrefix(word, start) })
+		if isMonitor || slices.Contains(probeWords, first) || slices.Contains(probeWords, programEnding.ReplaceAllString(word, "")) {
 			return possibleProbe
 		}
 	}

@@ -42,6 +42,8 @@ func TestProbes(t *testing.T) {
 		{name: "GET /shop/status", key: "http.user_agent", value: "Mozilla/5.0 (UptimeRobot/2.0)", want: possibleProbe},
 		{name: "GET /", key: "http.user_agent", value: "UpdateClient/3.1"},
 		{name: "GET /", key: "http.user_agent", value: "Readymade/1.0 (Liverpool)"},
+		{name: "GET /", key: "http.user_agent", value: "healthcare-portal/1.0"},
+		{name: "GET /", key: "http.user_agent", value: "pingpong-app/2.0"},
 		{name: "GET /", key: "http.user_agent", value: "pinger/1.0", want: possibleProbe},
 		{name: "GET /", key: "http.user_agent", value: "healthz-checker", want: possibleProbe},
 		{name: "GET /", key: "http.user_agent", value: "statusbot/2", want: possibleProbe},
