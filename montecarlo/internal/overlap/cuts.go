@@ -80,6 +80,8 @@ type finder struct {
 	ofPart  map[int]int
 	alike   map[alikeKey]*cut
 	crewOf  map[int]int // by part that may have to wait
+
+	maintenanceOf map[int]int // by work part
 }
 
 type alikeKey struct {
@@ -97,6 +99,13 @@ func Find(p *engine.Program, mission float64) [][]Outage {
 		ofPart:  map[int]int{},
 		alike:   map[alikeKey]*cut{},
 		crewOf:  map[int]int{},
+
+		maintenanceOf: map[int]int{},
+	}
+	for k, m := range p.Sys.Maintenances {
+		for _, slot := range m.Slots {
+			f.maintenanceOf[slot] = k
+		}
 	}
 	for k := range p.Sys.Crews {
 		for _, part := range p.Sys.Queue(k) {
@@ -393,8 +402,10 @@ func (f *finder) groupCuts(n, toFail int, loss float64) (found []int) {
 		members = append(members, own)
 	}
 	group := &cut{Outage: Outage{Node: n, Loss: loss, Failures: toFail}, part: model.None}
+	members, turns := f.withoutTurns(members, toFail)
 	group.layers = f.atLeast(members, toFail)
 	f.addWaits(group.layers, node, members, toFail)
+	f.addTurns(group.layers, node, members, turns, toFail)
 	if group.layers.unavailability() == 0 {
 		return found
 	}

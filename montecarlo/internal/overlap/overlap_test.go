@@ -25,6 +25,11 @@ func TestFind(t *testing.T) {
 		// Two of the zones take four of the six members down.
 		{"domain z[3] { fails every 100h repair 1h }\ncomponent n { fails every 1e9h repair 1h }\n" +
 			"pool g { 3 of n x 6 in z }\nsystem s = g", 3 * q * q, 1},
+		// A turn waits for the other members, so they must all fail within its 36 s. That hardly ever happens.
+		{"service s { runs p x 4  maintenance every 1d for fixed(36s) rolling }", q4, 1},
+		// Some member is out for 4 h of 100 h, whatever the other three do. Or all four have failed.
+		{"service s { runs p x 4  maintenance every 100h for fixed(1h) rolling anyway }", 0.04*q*q*q + q4, 1},
+		{"service s { runs p x 4  maintenance every 100h for fixed(1h) 2 at a time anyway }", 0.02*q*q + q4, 1},
 		// One repairer gives the birth-death chain.
 		{"component n[4] { fails every 100h repair 1h }\ncrew c x 1 { repairs n }\nsystem s = any of n", 24e-8 / 1.04, 1.1},
 		// The repairer is mostly busy with the other component, for an exponential time with the mean 100 h.
