@@ -139,15 +139,46 @@ standby s { main, dr  detect 5m  switch 10m }`, model.Unavailability)
 	}
 }
 
-// TestEstimatedZero checks that an estimate is not marked as exact even if it is 0. The first region never fails.
+// TestEstimatedZero checks that an estimate is not marked as exact even if it is 0. The first region is always up.
 func TestEstimatedZero(t *testing.T) {
 	got := valueOfS(t, `component good { never fails }
-component db { fails every 60d repair 4h }
-service main { needs good }
+component db, cache { fails every 60d repair 4h }
+service main { needs good or cache }
 service dr { needs db }
 standby s { main, dr  detect 5m  switch 10m }`, model.Unavailability)
 	if got.Value != 0 || got.Method == model.Exact {
 		t.Errorf("got %s, want an approximate 0", modeltest.Text(got))
+	}
+}
+
+// TestActiveMemberThatCannotFail checks that only such a member gives a standby an exact downtime of 0.
+func TestActiveMemberThatCannotFail(t *testing.T) {
+	for main, cannotFail := range map[string]bool{
+		"service main { needs good }":                                              true,
+		"service main { runs good x 3 }":                                           true,
+		"service main { needs good  deploys 1/d bad 1% detect 5m rollback 5m }":    false,
+		"service main { needs good }\nshock every 1y hits good each 50% repair 1h": false,
+		"domain z { fails every 1y repair 1h }\nservice main { runs good in z }":   false,
+	} {
+		got := valueOfS(t, `component good { never fails }
+component db { fails every 60d repair 4h }
+service dr { needs db }
+standby s { main, dr  detect 5m  switch 10m }
+`+main, model.Unavailability)
+		if (got.Value == 0) != cannotFail || (got.Method == model.Exact) != cannotFail {
+			t.Errorf("%s: got %s", main, modeltest.Text(got))
+		}
+	}
+}
+
+// TestMissionBesideSoftDependency checks that one without a repair does not cost a standby its interval availability.
+func TestMissionBesideSoftDependency(t *testing.T) {
+	const parts = "component db { fails every 60d repair 4h }\ncomponent log { fails every 5y no repair }\n"
+	const failover = "detect 5m switch 10m"
+	want := valueOfS(t, inTwoRegions(parts+"service app { needs db }", failover), model.IntervalAvailability)
+	got := valueOfS(t, inTwoRegions(parts+"service app { needs db  uses log }", failover), model.IntervalAvailability)
+	if !near(got.Value, want.Value, 1e-9) {
+		t.Errorf("got %s, want %s", modeltest.Text(got), modeltest.Text(want))
 	}
 }
 

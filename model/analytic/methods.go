@@ -88,8 +88,7 @@ func groupByRecovery(sys *model.System, targets []model.Target, index []int) [][
 // solveSection tries each of methods on the targets of section that are still open. Target i of the section is target
 // index[i] of the whole evaluation. It records the outcomes in s.failed, and returns only errors that are not limits.
 func (s *solver) solveSection(section *model.System, index []int) error {
-	// A standby whose members always fail together never fails over, so its detection time does not matter.
-	// WithoutIdleThresholds sets that time to 0.
+	// The detection time of a standby that never fails over does not matter. WithoutIdleThresholds sets it to 0.
 	p := newPlanner(s.job, failover.WithoutIdleThresholds(section), len(s.failed))
 	for _, m := range methods {
 		var open []int

@@ -3,6 +3,7 @@ package failover
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"nines/model"
@@ -147,12 +148,13 @@ func (f *failover) hasMonotoneGates() bool {
 
 // isRepaired reports whether all own parts are repaired. Otherwise the steady state says little about a mission.
 func (f *failover) isRepaired() bool {
-	for p := range f.ownOfStacks.parts {
-		if !f.before.Parts[p].Automaton.Repairable() {
-			return false
-		}
-	}
-	return true
+	return f.repairsOwn(slices.Collect(maps.Keys(f.ownOfStacks.parts)))
+}
+
+// repairsOwn reports whether the own parts among the given ones are repaired.
+func (f *failover) repairsOwn(parts []int) bool {
+	staysDown := func(p int) bool { return f.ownOfStacks.parts[p] && !f.before.Parts[p].Automaton.Repairable() }
+	return !slices.ContainsFunc(parts, staysDown)
 }
 
 // isMostlyUp is false for a stack that ends up down for good, which has no outages to replace.

@@ -28,7 +28,7 @@ func (f *failover) estimateError(losses stackLosses, tie tie) {
 	}
 	e.RateError += e.Error
 	e.Memory += initialStateMemory(f.stacks[0], losses)
-	if !f.isRepaired() {
+	if needed := f.before.Hard().Relevant(f.stackTargets()); !f.repairsOwn(needed) {
 		e.Memory = math.Inf(1)
 	}
 }
