@@ -30,6 +30,8 @@ func TestFind(t *testing.T) {
 		// Some member is out for 4 h of 100 h, whatever the other three do. Or all four have failed.
 		{"service s { runs p x 4  maintenance every 100h for fixed(1h) rolling anyway }", 0.04*q*q*q + q4, 1},
 		{"service s { runs p x 4  maintenance every 100h for fixed(1h) 2 at a time anyway }", 0.02*q*q + q4, 1},
+		// An inspection takes nothing out. A failure waits for it for 1 h on average.
+		{"component n[4] { fails silent every 1e4h test every 2h repair 1h }\nsystem s = any of n", 16e-16, 1},
 		// One repairer gives the birth-death chain.
 		{"component n[4] { fails every 100h repair 1h }\ncrew c x 1 { repairs n }\nsystem s = any of n", 24e-8 / 1.04, 1.1},
 		// The repairer is mostly busy with the other component, for an exponential time with the mean 100 h.

@@ -10,21 +10,29 @@ import (
 // This file covers maintenance that takes out a few members of a group at a time. Its turns are no independent
 // failures: they follow each other, and wait for the members that are known to be down.
 
-// withoutTurns returns members without the turns of each maintenance that takes out fewer than toFail of them at a
-// time. It also returns the cuts of those turns, by maintenance.
+// takesTurns reports whether m has several turns, each of which takes out fewer than toFail parts.
+func takesTurns(m *model.Maintenance, toFail int) bool { return m.Together < min(toFail, len(m.Slots)) }
+
+// withoutTurns returns members without the work of each maintenance that takes turns. It also returns the cuts of that
+// work, by maintenance.
 func (f *finder) withoutTurns(members []member, toFail int) (rest []member, turns map[int][]int) {
 	turns = map[int][]int{}
 	for _, m := range members {
 		failures := member{children: m.children}
 		for _, i := range m.cuts {
 			k, isTurn := f.maintenanceOf[f.cuts[i].part]
-			if isTurn && m.children == 1 && f.Sys.Maintenances[k].Together < toFail {
+			if isTurn && m.children == 1 && takesTurns(&f.Sys.Maintenances[k], toFail) {
 				turns[k] = append(turns[k], i)
 			} else {
 				failures.cuts = append(failures.cuts, i)
 			}
 		}
 		rest = append(rest, failures)
+	}
+	for k := range turns {
+		if f.Sys.Maintenances[k].Dated && len(turns) > 1 { // It does not wait for the others.
+			return members, nil
+		}
 	}
 	return rest, turns
 }
@@ -49,7 +57,9 @@ func (f *finder) addTurns(l *layers, node *model.Node, members []member, turns m
 func (f *finder) duringTurn(m *model.Maintenance, members []member) (met []member) {
 	longTurn := 0.0
 	for _, slot := range m.Slots {
-		longTurn = max(longTurn, f.Sys.Parts[slot].Modes[0].Repair.Quantile(0.99))
+		for _, work := range f.Sys.Parts[slot].Modes {
+			longTurn = max(longTurn, work.Repair.Quantile(0.99))
+		}
 	}
 	for _, whole := range members {
 		recent := member{children: whole.children}
