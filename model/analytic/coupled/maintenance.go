@@ -67,6 +67,7 @@ func newPeriodicChain(ctx context.Context, c *model.Coupled) (*Chain, []calendar
 		return nil, nil, markov.ErrSize
 	}
 	chain.Period = calendar.Period
+	chain.events = events
 	return chain, events, nil
 }
 

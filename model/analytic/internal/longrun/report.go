@@ -127,7 +127,7 @@ func (l *Solution) boundChance(t *structure.Target, p, kept bdd.Prob, err float6
 // relative error as the outages in x.
 func (l *Solution) addFailovers(t *structure.Target, node int, x *scenarioMeans) {
 	g, standby := l.GroupOf(node) // g holds the standby and all components that interact with it
-	failovers := g.Chain.Takeovers(g.Steady, standby)
+	failovers := g.Chain.Takeovers(g.Steady, standby) + g.Chain.TakeoversOnDates(g.Shifted, standby)
 	err := failovers * (x.relativeRateError + relativeError(x.rateError, x.Outages))
 	if l.Division != nil {
 		err += l.Division.TakeoverErrors[node]
