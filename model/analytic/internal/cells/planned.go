@@ -23,7 +23,7 @@ const (
 
 	sharedLeaderError  = 0.1  // multiplied by the expected number of leader changes in a period
 	hiddenFailureError = 1.5  // multiplied by the number of periods that a hidden failure stays undetected
-	anywayRateError    = 0.5  // of frequencies, if a round does not wait for repairs
+	heedlessRateError  = 0.5  // of frequencies, multiplied by heedlessShare
 	maxLeaderChanges   = 0.9  // the most leader changes that count toward sharedLeaderError
 	maxUnlikeError     = 0.02 // the largest result of unlikeMembersError that is trusted
 	misplacedLeader    = 0.5  // the share of the time in which another member is active than on the real schedule
@@ -169,11 +169,37 @@ func (d *Division) addErrorsOfRandomTimes(surrogate *Image, sys *model.System, m
 	surrogate.Error += domainEventError * eventRate * m.Every
 	surrogate.RateError += domainEventRateError * eventRate * m.Every
 
-	// Suppose that the round goes on during a long repair. Consecutive turns then cause one outage, but turns at
-	// random times cause several.
-	if ignoresRepairs := m.Anyway; ignoresRepairs && len(taken) > 1 {
-		surrogate.RateError += anywayRateError
+	// Suppose that the round goes on while a part is down. Consecutive turns then cause one outage, but turns at random
+	// times cause several.
+	if len(taken) > 1 {
+		surrogate.RateError += heedlessRateError * heedlessShare(sys, m, modes)
 	}
+}
+
+// heedlessShare estimates the share of the overlaps in which a turn of m begins while another part is down. The others
+// begin with a failure, during a turn or during another failure. modes are those of the parts that m takes out.
+func heedlessShare(sys *model.System, m *model.Maintenance, modes []model.Mode) float64 {
+	if m.Anyway {
+		return 1
+	}
+	var rate, hidden, down float64 // of one part
+	parts := float64(len(takenParts(m)))
+	for _, mode := range modes {
+		own := 1 / mode.Every.Mean() / parts
+		rate += own
+		if mode.Kind.Hidden() && mode.Inspection == nil {
+			hidden += own * mode.Detect.Mean()
+		}
+		if mode.Repair != nil {
+			down += own * mode.Repair.Mean()
+		}
+	}
+	if hidden == 0 {
+		return 0
+	}
+	inTurn := sys.Parts[m.Slots[0]].Modes[0].Repair.Mean() / m.Every
+	heedless := hidden / m.Every
+	return heedless / (heedless + rate*(inTurn+hidden+down))
 }
 
 // unlikeMembersError returns the relative error for the standbys and electing quorums whose members m takes out. A round
