@@ -6,7 +6,8 @@ import (
 	"nines/model/dist"
 )
 
-const points = 88 // of a curve: 0, and then 1 ms to centuries in steps of √2
+// points is the length of a curve. It is derived from the range: 0, and then 1 ms to centuries. The step of √2 was guessed.
+const points = 88
 
 // times holds the seconds of the points of a curve, and of one more.
 var times = func() (all [points + 1]float64) {
@@ -33,7 +34,7 @@ func (c *Curve) Unavailability() float64 { return c[0] }
 // Rate returns the outages per second, which is the slope of c at 0.
 func (c *Curve) Rate() (rate float64) {
 	for k := 1; k < points; k++ {
-		if fall := c[0] - c[k]; fall > 1e-9*c[0] { // A smaller fall may be rounding.
+		if fall := c[0] - c[k]; fall > 1e-9*c[0] { // A guess: a smaller fall may be rounding.
 			rate = max(rate, fall/times[k])
 		}
 	}
@@ -95,7 +96,8 @@ func (c *Curve) shifted(tolerated, prolonged float64) (result Curve) {
 // recoveryCurve returns the curve of something that fails at the given rate, and then needs the seconds wait and a
 // repair.
 func recoveryCurve(rate, wait float64, repair dist.Law) (c Curve) {
-	// Integrate the survival function from the right, and then make the mean exact.
+	// Integrate the survival function from the right, and then make the mean exact. The two cutoffs, beyond which
+	// the function counts as 0 or 1, were guessed.
 	mean := repair.Mean()
 	last := wait + repair.SurvivalQuantile(1e-15)
 	var sums Curve
@@ -115,7 +117,8 @@ func recoveryCurve(rate, wait float64, repair dist.Law) (c Curve) {
 	return c
 }
 
-// Deep is the number of failures from which the layers of a curve do not tell them apart.
+// Deep is the number of failures from which the layers of a curve do not tell them apart. It is derived: the trials
+// of package sampling cover up to three.
 const Deep = 4
 
 // layers splits a curve by the number of failures that it takes, up to Deep. That number is the index of a layer, plus

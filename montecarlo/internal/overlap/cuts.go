@@ -414,12 +414,13 @@ func (f *finder) groupCuts(n, toFail int, loss float64) (found []int) {
 	return append(found, f.add(group))
 }
 
-// negligible is an unavailability that no requirement can ask about.
+// negligible is an unavailability that no requirement can ask about. It was guessed.
 const negligible = 1e-20
 
 // atLeast returns the layers of the case that independent members take toFail children or more down.
 func (f *finder) atLeast(members []member, toFail int) *layers {
-	// Chernoff's bound with the base 64 spares large, healthy groups the work.
+	// Chernoff's bound with the base 64 spares large, healthy groups the work. The base was guessed, and any base above
+	// 1 gives a true bound. The limit on its exponent only prevents an overflow.
 	const base = 64
 	logBound := -float64(toFail) * math.Log(base)
 	for _, m := range members {

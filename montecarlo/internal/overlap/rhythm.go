@@ -45,7 +45,8 @@ func (r Rhythm) Repeats(seconds float64) float64 {
 	return min(cycles, 2*math.Sqrt(cycles)*near*math.Pow(min(1, near), float64(r.partners-1)))
 }
 
-// ripeShare returns the probability that a component is at an age at which it is likely to fail.
+// ripeShare returns the probability that a component is at an age at which it is likely to fail. Counting the
+// middle 90% of the lives as likely is a guess.
 func ripeShare(life dist.Law) float64 {
 	if !engine.HasDensity(life) {
 		return 0

@@ -55,10 +55,11 @@ func (f *finder) addTurns(l *layers, node *model.Node, members []member, turns m
 
 // duringTurn returns members as a turn of m meets them. A failure that m waits for must have begun during the turn.
 func (f *finder) duringTurn(m *model.Maintenance, members []member) (met []member) {
+	const longShare = 0.99 // of the turns are shorter than longTurn; guessed
 	longTurn := 0.0
 	for _, slot := range m.Slots {
 		for _, work := range f.Sys.Parts[slot].Modes {
-			longTurn = max(longTurn, work.Repair.Quantile(0.99))
+			longTurn = max(longTurn, work.Repair.Quantile(longShare))
 		}
 	}
 	for _, whole := range members {

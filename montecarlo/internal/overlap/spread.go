@@ -14,7 +14,7 @@ const heavyTailSpread = 2.7
 func spreadOf(m *model.Mode, knowsAge bool) float64 {
 	spread := 1.0
 	if knowsAge && !engine.Memoryless(m.Every) && engine.HasUsableHazard(m.Every) {
-		const quantiles = 16
+		const quantiles = 16 // guessed
 		hazard := 0.0
 		for i := range quantiles {
 			hazard += m.Every.Hazard(m.Every.Quantile((float64(i)+0.5)/quantiles)) / quantiles

@@ -10,7 +10,8 @@ import (
 // This file allows for the overlaps of failures that the structure permits and a simulation may not have seen. It
 // leaves out the overlaps that the trials of impacts.go allow for, and those that branches force well.
 
-// overlapMargin multiplies the estimates of package overlap, which are not bounds.
+// overlapMargin multiplies the estimates of package overlap, which are not bounds. It was tuned by measuring it on models
+// with known false passes, and is not derived.
 const overlapMargin = 1.5
 
 // A Coverage says how much a simulation has looked at.
@@ -126,7 +127,7 @@ func (p *Plan) secondsCovered(o *overlap.Outage, l overlap.Layer, c *Coverage) (
 	if l.IsIrregular {
 		ripe = o.Ripe
 	}
-	const oftenRipe = 0.2
+	const oftenRipe = 0.2 // guessed
 	if l.Failures < overlap.Deep && bias == 1 && ripe >= oftenRipe {
 		return seconds, false
 	}
@@ -145,8 +146,9 @@ func isBeyondTrials(l overlap.Layer) bool { return l.Failures > trialDepth || l.
 // shareReaching estimates the share of the branches in which some failures of a group overlap. own is the group's share
 // of all failures, and bias the result of biasStrength.
 func shareReaching(failures int, own, bias float64) float64 {
+	// These shares were guessed. So was the half of the first failures that are drawn by their rates.
 	const (
-		forcedFarEnough = 0.25
+		forcedFarEnough = 0.25 // the branches that are forced to have that many failures
 		firstByKind     = 0.15 // the first failures that hit the group although its rate is low
 		inTime          = 0.8  // the further failures that come before any repair
 	)
@@ -174,7 +176,7 @@ func (p *Plan) ExpectedDowntime(target int) (share float64) {
 
 // rhythmMemory returns the seconds for which regular lives stay in step, if that matters to some target.
 func (p *Plan) rhythmMemory() (memory float64) {
-	const matters = 0.01 // the share of the downtime
+	const matters = 0.01 // the share of the downtime; guessed
 	for t := 0; t < len(p.Sys.Targets) && p.HasAging; t++ {
 		for _, o := range p.overlapsOf(t, 0) {
 			if o.Memory() > memory && o.Loss*o.Unavailability() > matters*p.ExpectedDowntime(t) {
