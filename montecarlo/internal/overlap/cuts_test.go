@@ -183,3 +183,55 @@ func TestTraits(t *testing.T) {
 	mixed := onlyOutage(t, "component a { fails every fixed(100h) repair 1h }\ncomponent b { fails every 100h repair 1h }\nsystem s = a or b")
 	expect(t, "memory of one regular life", mixed.Memory(), 0, 0)
 }
+
+// TestSpellingsOfAnOverlap checks that models which mean the same have overlaps of the same probability.
+func TestSpellingsOfAnOverlap(t *testing.T) {
+	const parts = `component p { fails every 99h repair 1h  capacity 10 rps }
+		component sure { never fails }
+		system g = any of p x 2
+		`
+	total := func(text string) (down, soft float64) {
+		for _, o := range outagesOf(t, parts+text, 100*hour) {
+			down += o.Loss * o.Unavailability()
+			if o.IsSoft {
+				soft += o.Unavailability()
+			}
+		}
+		return down, soft
+	}
+	const pair = " }\nsystem s = any of n x 2"
+	for _, texts := range [][2]string{
+		{"service s { needs sure  uses g }", "service s { needs g else sure }"},
+		{"service s { runs p x 6  demand 40 rps }", "service s { runs p x 6  demand 40 rps 18:00-22:00 else 10 rps }"},
+		{"component n { fails every 1e7h no repair" + pair, "component n { fails a every 2e7h no repair  fails b every 2e7h no repair" + pair},
+		{"component n { fails every 1e7h repair 1h" + pair, "component n { fails a every 2e7h repair 1h  fails b every 2e7h repair 1h" + pair},
+		{"system s = any of p x 2", "standby s { p x 2  switch 1s }"},
+	} {
+		down, soft := total(texts[0])
+		otherDown, otherSoft := total(texts[1])
+		expect(t, texts[1], otherDown, down, 1e-4)
+		expect(t, texts[1], otherSoft, soft, 1e-4)
+		if down+soft == 0 {
+			t.Errorf("%s has no overlap", texts[0])
+		}
+	}
+}
+
+// TestLargeGroups checks that the bound which spares work drops no overlap that a requirement could ask about.
+func TestLargeGroups(t *testing.T) {
+	o := onlyOutage(t, "component p { fails every 9h repair 1h }\nsystem s = any of p x 16")
+	expect(t, "sixteen members", o.Unavailability(), 1e-16, 1e-9)
+}
+
+// TestFailuresDuringATurn checks the failures that a rolling maintenance meets. Those that it waits for must begin within
+// a turn, and the hidden ones may be older.
+func TestFailuresDuringATurn(t *testing.T) {
+	const inTurn = 2 * 0.1 / 100 // one of the two members is out
+	for mode, want := range map[string]float64{
+		"fails every 1e7h repair 10h":                 inTurn * 0.1 / 1e7,
+		"fails silent every 1e7h detect 9h repair 1h": inTurn * 10 / 1e7,
+	} {
+		o := onlyOutage(t, "component n { "+mode+" }\nservice s { runs n x 2  maintenance every 100h for fixed(6m) rolling }")
+		expect(t, mode, o.Unavailability(), want+1e-12, 0.03)
+	}
+}

@@ -159,3 +159,19 @@ func TestRegularLivesCountForLess(t *testing.T) {
 	random := planOf(t, fourDisks+"service s { needs g }")
 	expect(t, "random lives", random.InStepChance(0)+random.rhythmMemory(), 0, 0)
 }
+
+// TestExpectedDowntimeAddsUp checks that single failures and deep overlaps each count once.
+func TestExpectedDowntimeAddsUp(t *testing.T) {
+	p := planOf(t, fourDisks+"component a, b { fails every 1e8h repair 1h }\nservice s { needs g, a, b }")
+	expect(t, "downtime", p.ExpectedDowntime(0), fourDisksDown+2e-8, 0.01)
+}
+
+// TestLargestUnseenGroup checks that a group counts with the share of the requests that it serves.
+func TestLargestUnseenGroup(t *testing.T) {
+	p := planOf(t, fourDisks+"system h = any of disk x 4\nservice s { needs mix(25% g, 75% h) }")
+	u := p.Unseen(0, plainRuns(1e8))
+	expect(t, "largest", u.Largest, 0.75*overlapMargin*fourDisksDown, 1e-6)
+	if name := p.Sys.Nodes[u.Node].Name; name != "h" {
+		t.Errorf("got the group %q, want h", name)
+	}
+}
