@@ -19,7 +19,7 @@ func TestOutagesAtOpeningByCause(t *testing.T) {
 	}
 	want := map[string]float64{"db": perYear(1e5, 1) + perYear(4e5, 30), "lb": perYear(2e5, 8)}
 	got := map[string]float64{}
-	for _, single := range explain(t, sys, analytic.Options{Targets: []string{"s"}})["s"].Singles {
+	for _, single := range explain(t, sys, analytic.ExplainOptions{})["s"].Singles {
 		got[single.Name] += single.Outages
 	}
 	for name := range want {
