@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -94,6 +95,30 @@ func TestJoiningIsSymmetric(t *testing.T) {
 		}
 		if fmt.Sprint(starts[0]) != fmt.Sprint(starts[1]) {
 			t.Errorf("%v: the order matters: %v", c.rows, starts)
+		}
+	}
+}
+
+// TestRecurringPairs gives two components equal rows on two days. Whether chance explains them depends on the length of
+// the log, and on the number of pairs that could have them.
+func TestRecurringPairs(t *testing.T) {
+	for _, components := range []int{2, 10} {
+		for _, days := range []int{8, 60, 400} {
+			names := strings.Fields("a b c d e f g h i j")[:components]
+			var rows []*datedRow
+			for k, day := range []int{0, days - 1} {
+				for _, name := range []string{"a", "b"} {
+					w := &datedRow{date: Origin.AddDate(0, 0, day), length: time.Duration(k + 1)}
+					w.incidents = []*Incident{{Component: name}}
+					rows = append(rows, w)
+				}
+			}
+			mean := 2 / float64(days)
+			chance := 1 - math.Exp(-mean)*(1+mean)
+			want := chance*float64(components*(components-1)/2) < falseAlarms
+			if links := recurringPairs(rows, names); slices.Equal(links["a"], []string{"b"}) != want {
+				t.Errorf("%d components in %d days give %v", components, days, links)
+			}
 		}
 	}
 }
