@@ -54,7 +54,11 @@ func TestMeasuredStrengths(t *testing.T) {
 		checkModel(t, updated, changes, []string{"needs db hits 20%", "The model's value was kept"})
 	}
 	// A call from manifests takes a measurement, unless the user has commented on it.
-	for comment, want := range map[string]string{"": "needs db hits 40%", "  # mine": "!db hits 40% #", "  # [unconfirmed] hm": "needs db hits 40% #"} {
+	for comment, want := range map[string]string{
+		"":                     "needs db hits 40% #",
+		"  # mine":             "!db hits 40% #",
+		"  # [unconfirmed] hm": "needs db hits 40% #",
+	} {
 		text := edit(t, draft.New(shopWith(nil)), "needs lb, db", "needs lb\n  needs db"+comment)
 		updated, changes := draft.UpdateMonitored(text, metrics(topology.Call{Hits: 0.4}, true), fit)
 		checkModel(t, updated, changes, []string{want})
@@ -92,22 +96,26 @@ func TestCloudKeepsEdits(t *testing.T) {
 			c.Parts = append(c.Parts, part{Name: "job", Kind: topology.Workload, Instance: "vm", Instances: 1, Zones: 1, Calls: calls})
 		}
 	}
+	const ownDeploys = "  deploys releases bad faulty detect undo rollback 1m hits harm"
 	canary := func(web, _ *part, _ *topology.Cloud) { web.Canary = 0.1 }
 	for _, c := range []struct {
 		before, after func(web, db *part, c *topology.Cloud)
 		pattern, edit string
 		checks        []string
 	}{
-		{before: withJob(topology.Call{To: "db"}), pattern: `(?s)(runs vm.*?\n)(  needs db\n)`, edit: "$2  $1", checks: []string{"Removed job."}},
+		{
+			before: withJob(topology.Call{To: "db"}), pattern: `(?s)(runs vm.*?\n)(  needs db\n)`, edit: "$2  $1",
+			checks: []string{"Removed job."},
+		},
 		{
 			before: withJob(topology.Call{To: "db"}), pattern: `needs db\n`, edit: "needs db, mail\n",
 			checks: []string{"service job", "job is no longer in the Terraform files", "component vm-unchecked", "!Removed"},
 		},
 		{after: withJob(), checks: []string{"Added job.", "!Added noticed", "!Added zone"}},
 		{after: withJob(topology.Call{To: "db"}), pattern: `needs db, mail`, edit: "needs mail", checks: []string{"!to web"}},
-		{after: canary, pattern: `needs db, mail`, edit: "$0\n  deploys releases bad faulty detect undo rollback 1m hits harm", checks: []string{"own deploys were kept", "!10%) #"}},
+		{after: canary, pattern: `needs db, mail`, edit: "$0\n" + ownDeploys, checks: []string{"own deploys were kept", "!10%) #"}},
 		{after: canary, pattern: `service web`, edit: "service mine { needs db }\n$0", checks: []string{"rollback 0s hits harm"}},
-		{before: canary, after: canary, pattern: `(?m)^  deploys .*`, edit: "  deploys releases bad faulty detect undo rollback 1m hits harm", checks: []string{"!10%)"}},
+		{before: canary, after: canary, pattern: `(?m)^  deploys .*`, edit: ownDeploys, checks: []string{"!10%)"}},
 		{
 			after: func(web, _ *part, _ *topology.Cloud) {
 				*web = part{Name: "web", Kind: topology.Function, Figure: "aws.lambda", Calls: web.Calls}
@@ -150,5 +158,63 @@ func TestWhatACloudHides(t *testing.T) {
 		if _, lost := draft.Compare("", before, after, []string{"web"}); strings.Join(lost, " ") != c.lost {
 			t.Errorf("%+v loses %q, want %q", c.after, lost, c.lost)
 		}
+	}
+}
+
+// TestFilesAndUserBothChange checks that an update applies the changes in the files beside the user's edits.
+func TestFilesAndUserBothChange(t *testing.T) {
+	type call = topology.Call
+	callees := func(names ...string) func(system) {
+		return func(s system) {
+			for _, name := range names {
+				s.add(topology.Service{Name: name, Instances: 1, Detect: 30}, call{})
+			}
+		}
+	}
+	hosts := func(names ...string) func(system) {
+		return func(s system) {
+			for _, name := range names {
+				s.web.Calls = append(s.web.Calls, call{To: name, Source: "URL"})
+			}
+		}
+	}
+	remark := func(text string, instances int) func(system) {
+		return func(s system) {
+			s.db.Remark = text
+			s.web.Instances = instances
+		}
+	}
+	for _, c := range []struct {
+		before, after func(system)
+		pattern, edit string
+		checks        []string
+	}{
+		{after: callees("ads", "tax"), checks: []string{"needs lb, db, ads, tax }"}},
+		{before: callees("ads"), after: callees("ads", "tax"), pattern: `db, ads`, edit: "db", checks: []string{"needs lb, db, tax }"}},
+		{before: hosts("ads", "tax"), after: hosts("tax"), checks: []string{"![not-modeled: ads]", "[not-modeled: tax]"}},
+		{before: hosts("ads"), after: callees("ads"), checks: []string{"![not-modeled", "db, ads"}},
+		{
+			before: remark("old", 3), after: remark("new", 4),
+			pattern: `# old`, edit: "# old; mine\n  # old", checks: []string{"# new; mine # old"},
+		},
+		{
+			after:   func(s system) { s.web.Detect = 60 },
+			pattern: `fails restart every crash`, edit: "fails restart every 9d + crash", checks: []string{"runs pod x 3", "was kept"},
+		},
+		{
+			after:   func(s system) { s.web.Node = "a" },
+			pattern: `fails restart every crash`, edit: "fails restart every 9d + crash", checks: []string{"db needs node-a", "was kept"},
+		},
+		{
+			after: func(s system) {
+				s.db.Instances = 2
+				s.db.Agreement = topology.Primary
+			},
+			pattern: `no deploys\n`, edit: "$0  fails every crash repair 7m\n",
+			checks: []string{"you have described it", "!during a failover"},
+		},
+	} {
+		updated, changes := draft.Update(edit(t, draft.New(shopWith(c.before)), c.pattern, c.edit), shopWith(c.after))
+		checkModel(t, updated, changes, c.checks)
 	}
 }

@@ -95,8 +95,10 @@ func TestEachSettingBothWays(t *testing.T) {
 			s.db.Agreement = topology.Primary
 			s.db.DownAfter = 60
 		},
-		"PAY_URL, but is an external host: add a component if requests depend on it # [not-modeled: tax] appears in TAX_URL, but is not in": func(s system) {
-			s.web.Calls = append(s.web.Calls, topology.Call{To: "pay.example.com", Source: "PAY_URL"}, topology.Call{To: "tax", Source: "TAX_URL"})
+		"if requests depend on it # [not-modeled: tax] appears in URL, but is not in": func(s system) {
+			for _, host := range []string{"pay.example.com", "tax"} {
+				s.web.Calls = append(s.web.Calls, topology.Call{To: host, Source: "URL"})
+			}
 		},
 		"[question: setting, web, CART_URL]": func(s system) {
 			s.Questions = []topology.Question{{Service: "web", Subject: "CART_URL"}}
@@ -136,8 +138,11 @@ func TestEachCloudSettingBothWays(t *testing.T) {
 	base := draft.NewCloud(plain)
 	checkModel(t, base, nil, []string{"# A draft model", "[public: web]", "[address: db]", "detect 30s repair started", "![question"})
 	for want, change := range map[string]func(web, db *part, c *topology.Cloud){
-		"fails every 1 / releases repair started":           func(web, _ *part, _ *topology.Cloud) { web.Recreated = true },
-		"rollback 0s hits min(harm, 10%)":                   func(web, _ *part, _ *topology.Cloud) { web.Canary = 0.1 },
+		"fails every 1 / releases repair started": func(web, _ *part, _ *topology.Cloud) { web.Recreated = true },
+		"rollback 0s hits min(harm, 10%)": func(web, _ *part, _ *topology.Cloud) {
+			web.Canary = 0.1
+			web.Recreated = true
+		},
 		"fails silent every hang detect 30s repair rebuilt": func(web, _ *part, _ *topology.Cloud) { web.Instance = "vm" },
 		"[backup: db]": func(_, db *part, _ *topology.Cloud) { db.Backups = &topology.Backups{Every: "1d"} },
 		"[uncalled: old]": func(_, db *part, c *topology.Cloud) {
