@@ -175,3 +175,11 @@ func TestLargestUnseenGroup(t *testing.T) {
 		t.Errorf("got the group %q, want h", name)
 	}
 }
+
+// TestUnseenLayersAddUp checks a group whose last member is down as often for a regular reason as for an irregular one.
+func TestUnseenLayersAddUp(t *testing.T) {
+	p := planOf(t, `component a, b, c { fails every 99h repair 1h }
+		component odd { fails quick every 99h repair 1h  fails slow every 99h repair lognormal(mean 1h, sigma 2) }
+		system s = any of (a, b, c, odd)`)
+	expect(t, "downtime", p.Unseen(0, plainRuns(1e8)).Harm[stats.DownTime], overlapMargin*2e-8, 0.02)
+}
