@@ -208,7 +208,6 @@ func (s side) runFor(x *sampling.Sampler) []stats.Vector {
 	for t := 0; t < len(total) && s.kind == stats.SteadyPlain && s.split == nil; t++ {
 		// These statistics have other meanings in a plain run.
 		total[t][stats.IdleSeconds] = 0
-		total[t][countedAtOpening] = 0
 		total[t][stats.FirstOutageCount] = total[t][stats.OutageCount]
 	}
 	x.Events += y.Events
@@ -241,10 +240,10 @@ func bothSides(group, rest *stats.Vector, hours *model.Hours) (both stats.Vector
 	both[stats.FirstOutageCount] = while(stats.FirstOutageCount, group[down], rest[down])
 	both[stats.CompleteOutageCount] = while(stats.CompleteOutageCount, group[unserved], rest[unserved])
 	both[stats.FailoverCount] = while(stats.FailoverCount, 0, 0)
-	both[countedAtOpening] = while(countedAtOpening, 0, 0)
+	both[stats.OpeningOutageCount] = while(stats.OpeningOutageCount, 0, 0)
 	if hours != nil {
 		atOpening := outagesAtOpening(group, hours) * (restTime - rest[down])
-		both[countedAtOpening] += atOpening
+		both[stats.OpeningOutageCount] += atOpening
 		both[stats.OutageCount] += atOpening
 		if atOpening > 0 {
 			both[stats.CompleteOutageCount] += atOpening * group[stats.CompleteOutageCount] / group[stats.OutageCount]
@@ -252,10 +251,6 @@ func bothSides(group, rest *stats.Vector, hours *model.Hours) (both stats.Vector
 	}
 	return both
 }
-
-// countedAtOpening is the statistic for the part of stats.OutageCount that comes from outagesAtOpening. It reuses an
-// index that the steady state does not need.
-const countedAtOpening = stats.TransitLossAtEnd
 
 // openingSpread is the relative standard error of outagesAtOpening. At 95% confidence, it covers outages of a fixed
 // length, which give up to 58% more.

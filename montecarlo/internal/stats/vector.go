@@ -27,6 +27,10 @@ const (
 
 	FailoverCount // failovers of the target's standby
 	NeverFails    // 1 if the target has not failed and no further event is possible, so it can never fail
+
+	// OpeningOutageCount is the part of OutageCount that a split study estimates for the moments at which a target opens.
+	OpeningOutageCount
+
 	numStatistics // the number of statistics
 
 	// IdleSeconds is the time in which no recovery is under way. Only rare-event runs record it (see runBranchesFrom).
