@@ -89,6 +89,7 @@ func (p *planner) repeated(fix model.Improvement) model.Improvement {
 	}
 	grown := withReplicas(p.opts.Rater, fix, []model.Pos{fix.Subject.Pos}, (1+repeats)*replicasAdded(fix))
 	grown.Where = ""
+	grown.InEachCopy = false
 	grown.Saved = math.NaN()
 	if len(grown.Edits) != len(fix.Edits) { // They would raise a quorum too.
 		return fix

@@ -144,11 +144,28 @@ func nameOfAll(names []string, areServices bool) string {
 	return result.List(names, "and")
 }
 
-// inEachGroup completes domain, the place of a new replica in the first copy of g, so that it covers all copies. It
-// keeps only the innermost failure domain. The result is like "zone[2] of each copy" or "each of 9 services".
-func inEachGroup(sys *model.System, g *candidate, domain string) string {
+// listSubjects names the subject of fix after all the names.
+func listSubjects(fix *model.Improvement, names []string) {
+	fix.Subject.Name = result.List(names, "and")
+	fix.Subjects = names
+}
+
+// nameSubjects gives the subject of fix the nameOfAll.
+func nameSubjects(fix *model.Improvement, names []string, areServices bool) {
+	fix.Subject.Name = nameOfAll(names, areServices)
+	fix.Subjects = nil
+	if len(names) <= maxNamed {
+		fix.Subjects = names
+	}
+}
+
+// placeInEachGroup sets the place of fix from domain, the place of a new replica in the first copy of g, so that it covers
+// all copies. It keeps only the innermost failure domain. The place is like "zone[2] of each copy" or "each of 9 services".
+func placeInEachGroup(fix *model.Improvement, sys *model.System, g *candidate, domain string) {
+	fix.Where = domain
+	fix.InEachCopy = false
 	if len(g.partsByCopy) == 1 {
-		return domain
+		return
 	}
 	innermost := domain[strings.LastIndexByte(domain, '.')+1:]
 	var groups []string
@@ -159,17 +176,19 @@ func inEachGroup(sys *model.System, g *candidate, domain string) string {
 	all := nameOfAll(groups, sys.Parts[g.parts[0]].Owner != model.None)
 	switch {
 	case len(groups) > 1 && innermost == "":
-		return "each of " + all
+		fix.Where = "each of " + all
 	case len(groups) > 1:
-		return innermost + " for each of " + all
+		fix.Where = innermost + " for each of " + all
+	default:
+		placeInEachCopy(fix)
 	}
-	return inEachCopy(domain)
 }
 
-// inEachCopy is inEachGroup for the copies of one group.
-func inEachCopy(domain string) string {
-	if domain == "" {
-		return "each copy"
+// placeInEachCopy makes the place of fix cover all copies of one group.
+func placeInEachCopy(fix *model.Improvement) {
+	if fix.Where != "" {
+		fix.Where = fix.Where[strings.LastIndexByte(fix.Where, '.')+1:] + " of "
 	}
-	return domain[strings.LastIndexByte(domain, '.')+1:] + " of each copy"
+	fix.Where += "each copy"
+	fix.InEachCopy = true
 }

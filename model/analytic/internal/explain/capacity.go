@@ -8,7 +8,6 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/lists"
-	"nines/model/analytic/internal/result"
 )
 
 // This file finds the capacities that are too small, and the rates that they need.
@@ -76,7 +75,7 @@ func capacityFix(shortages ...shortage) model.Improvement {
 		fix.Capacities = append(fix.Capacities, s.needed)
 		fix.Affects = append(fix.Affects, s.affects...)
 	}
-	fix.Subject.Name = result.List(names, "and")
+	listSubjects(&fix, names)
 	fix.Affects = lists.Unique(fix.Affects)
 	if len(shortages) == 1 {
 		fix.Parts = shortages[0].replicas

@@ -187,7 +187,7 @@ func (p *proposer) growthFix(c *candidate, count int) (fix model.Improvement, is
 	at := c.sourcePositions(p.sys, model.TwoMore)
 	fix = c.newImprovement(p.sys, model.TwoMore)
 	fix.Added = count
-	fix.Where = inEachGroup(p.sys, c, "")
+	placeInEachGroup(&fix, p.sys, c, "")
 	fix.Edits = p.ifNew(growthEdits(p.text, at, count))
 	fix.RaisesQuorum = len(fix.Edits) > len(at)
 	return fix, fix.Edits != nil

@@ -8,7 +8,6 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/lists"
-	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
 )
 
@@ -69,9 +68,9 @@ func (p *proposer) timingFix(c *candidate, how model.Change) (fix model.Improvem
 		fix.Affects = slices.Concat(fix.Affects, partEvents(p.sys, others))
 	}
 	if len(names) > 1 {
-		fix.Subject.Name = result.List(names, "and")
+		listSubjects(&fix, names)
 		if p.sys.Parts[c.parts[0]].Kind == model.ServiceItself {
-			fix.Subject.Name = nameOfAll(declaredNames(slices.Concat(c.events, partEvents(p.sys, others))), true)
+			nameSubjects(&fix, declaredNames(slices.Concat(c.events, partEvents(p.sys, others))), true)
 		}
 		fix.Subject.Title = ""
 		fix.Parts = 1
@@ -121,7 +120,9 @@ func (c *candidate) nameOwners(sys *model.System, fix *model.Improvement) {
 		name.Drops = false
 		owners.events[i].Name = name.String()
 	}
-	fix.Subject.Name = owners.newImprovement(sys, fix.Change).Subject.Name
+	ofOwners := owners.newImprovement(sys, fix.Change)
+	fix.Subject.Name = ofOwners.Subject.Name
+	fix.Subjects = ofOwners.Subjects
 }
 
 // processFixes proposes the fixes for c that change how a team releases or fails over: a canary, fewer bad deploys,
@@ -178,7 +179,7 @@ func (p *proposer) addSharedBadShare(fix *model.Improvement, c *candidate) {
 		}
 	}
 	if names := declaredNames(fix.Affects); len(names) > 1 {
-		fix.Subject.Name = nameOfAll(names, true)
+		nameSubjects(fix, names, true)
 		fix.Subject.Title = ""
 	}
 }
@@ -219,6 +220,7 @@ func (p *proposer) retriesAndCapacity(s *structure.Structure, target *structure.
 			}
 			fix.Change = model.Capacity
 			fix.Subject.Name = strings.Join(names, ", ")
+			fix.Subjects = names
 			changed, at = withoutLimits(p.sys, nodes)
 		}
 		if at == nil {

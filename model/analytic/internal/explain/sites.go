@@ -54,6 +54,7 @@ func (p *proposer) siteFixes(t model.Target) []model.Improvement {
 		}
 		fix.Subject = structure.PartEvent(p.sys, site)
 		fix.Subject.Name = result.Names(lists.Unique(names), "and")
+		fix.Subjects = lists.Unique(names)
 		fix.Subject.Title = ""
 		if fix.Edits = p.newEdits(model.AddSite, lists.Unique(at)); fix.Edits != nil {
 			fixes = append(fixes, fix)

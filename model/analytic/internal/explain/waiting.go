@@ -6,7 +6,6 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/lists"
-	"nines/model/analytic/internal/result"
 )
 
 // This file proposes fixes for repairs that wait for the morning.
@@ -36,7 +35,8 @@ func (p *proposer) allHoursFixes(parts []int) []model.Improvement {
 			repaired = append(repaired, f.part)
 		}
 		fix := model.Improvement{Parts: 1, Change: model.AllHours, Affects: partEvents(p.sys, lists.Unique(repaired))}
-		fix.Subject = model.Event{Name: namesOfParts(p.sys, repaired), Cause: fix.Affects[0].Cause, Pos: at[0]}
+		fix.Subject = model.Event{Cause: fix.Affects[0].Cause, Pos: at[0]}
+		nameAfterParts(&fix, p.sys, repaired)
 		for k := range p.sys.Crews { // the hours may be those of a crew
 			crew := &p.sys.Crews[k]
 			if slices.ContainsFunc(repaired, func(part int) bool { return slices.Contains(crew.Parts, part) }) {
@@ -51,11 +51,12 @@ func (p *proposer) allHoursFixes(parts []int) []model.Improvement {
 	return fixes
 }
 
-// namesOfParts returns one name for some parts, such as "vm and db" or "5 components".
-func namesOfParts(sys *model.System, parts []int) string {
+// nameAfterParts names the subject of fix after some parts, as in "vm and db" or "5 components".
+func nameAfterParts(fix *model.Improvement, sys *model.System, parts []int) {
 	names := declaredNames(partEvents(sys, parts))
 	if len(names) > maxNamed {
-		return fmt.Sprintf("%d components", len(names))
+		fix.Subject.Name = fmt.Sprintf("%d components", len(names))
+	} else {
+		listSubjects(fix, names)
 	}
-	return result.List(names, "and")
 }
