@@ -26,11 +26,16 @@ func (r *decoder) accountForSettings() {
 			}
 			account.Setting(v.name, r.withHostName(s, v.value))
 		}
-		account.Command(slices.Concat(r.settingList(s, "entrypoint"), r.settingList(s, "command")))
+		arguments := slices.Concat(r.settingList(s, "entrypoint"), r.settingList(s, "command"))
+		for i, argument := range arguments {
+			arguments[i] = r.withHostName(s, argument)
+		}
+		account.Command(arguments)
+		r.askAboutProfiles(s)
 		for _, use := range s.configs {
 			if !listed[use.config] {
 				listed[use.config] = true
-				account.Setting(use.name, substitute(use.text, s.environment))
+				account.Setting(use.name, r.textFor(s, use.config))
 			}
 		}
 		for _, d := range s.dependsOn {
@@ -63,7 +68,7 @@ func (r *decoder) accountForSettings() {
 func (r *decoder) accountForTool(s *service) {
 	account := topology.Account{Topology: &r.result, Service: s.Name}
 	for _, v := range s.environment {
-		for _, a := range topology.Addresses(v.name, v.value) {
+		for _, a := range topology.Addresses(v.name, r.withHostName(s, v.value)) {
 			for _, to := range r.servicesAt(s, a) {
 				if to.isStore && a.For != topology.Mention {
 					account.Ignore(to.Name, s.leftOutReason)

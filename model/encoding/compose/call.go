@@ -3,9 +3,7 @@ package compose
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"nines/model"
@@ -77,7 +75,7 @@ func (r *decoder) addCallsOf(s *service, uses map[model.Pos]variableUse) {
 		if s.isKept && strings.Contains(v.value, "://") { // For a tool, PROMETHEUS_URL is not only telemetry.
 			key = "URL"
 		}
-		r.callAddresses(s, topology.Addresses(key, r.withHostName(s, v.value)), call)
+		r.callAddresses(s, r.distinct(s, topology.Addresses(key, r.withHostName(s, v.value))), call)
 	}
 	if s.networkOwner != nil { // s cannot be reached without the service whose network it uses
 		r.addCall(s, s.networkOwner, topology.Call{Source: "network_mode", Pos: s.Pos})
@@ -193,7 +191,7 @@ func (r *decoder) readArguments(s *service, key string) {
 			for i := range addresses {
 				addresses[i].Certain = false // do not create a service for an unknown host
 			}
-			r.callAddresses(s, addresses, topology.Call{Source: cmp.Or(flag, key), Pos: item.Pos()})
+			r.callAddresses(s, r.distinct(s, addresses), topology.Call{Source: cmp.Or(flag, key), Pos: item.Pos()})
 			flag = ""
 			if strings.HasPrefix(word, "-") && !strings.Contains(word, "=") {
 				flag = word
@@ -245,66 +243,10 @@ func (r *decoder) callAddresses(s *service, addresses []topology.Address, templa
 			}
 			call.Overlooked = a.Overlooked
 			r.addCall(s, to, call)
+			r.result.HostLists.Add(a, to.Name)
 		}
+		s.noteInactive(a, targets)
 	}
-}
-
-// servicesAt returns the services to which an address leads from s, or nil if its host is unknown.
-func (r *decoder) servicesAt(s *service, a topology.Address) []*service {
-	if linked := s.links[a.Host]; linked != nil {
-		return []*service{linked}
-	}
-	if r.hosts[a.Host] == nil && s.isDockerHost(a.Host) {
-		return r.publishing(a)
-	}
-	return r.hosts[a.Host]
-}
-
-// loopback matches the names of a container's own network interface that have a port, with the character before them.
-var loopback = regexp.MustCompile(`(^|[^\w.-])(?:localhost|127\.0\.0\.1)(:\d)`)
-
-// withHostName returns a setting of s with a name in place of the addresses that lead to the machine: that of Docker's
-// default bridge and, in the network of the host, localhost.
-func (r *decoder) withHostName(s *service, value string) string {
-	if r.setting(s, "network_mode") == "host" {
-		value = loopback.ReplaceAllString(value, "${1}host.docker.internal$2")
-	}
-	return strings.ReplaceAll(value, "172.17.0.1:", "host.docker.internal:")
-}
-
-// isDockerHost reports whether a host name leads from the container of s to the machine that it runs on.
-func (s *service) isDockerHost(host string) bool {
-	if slices.Contains([]string{"host.docker.internal", "gateway.docker.internal", "host.containers.internal"}, host) {
-		return true
-	}
-	for _, l := range s.valuesAt("extra_hosts") {
-		if l.IsMap() {
-			if l.Get(host).Text() == "host-gateway" {
-				return true
-			}
-			continue
-		}
-		for _, entry := range l.Items() {
-			if strings.Replace(entry.Text(), "=", ":", 1) == host+":host-gateway" {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// publishing returns the services that publish the port of an address on the host. Without a port, the address means
-// the default port of its data store, or else 80.
-func (r *decoder) publishing(a topology.Address) []*service {
-	var list []*service
-	for _, s := range r.services {
-		isDefault := a.Port == 0 && a.Kind != "" && a.Kind == s.Title && s.ports != nil
-		isWeb := a.Port == 0 && a.Kind == "" && slices.Contains(s.ports, "80")
-		if isDefault || isWeb || slices.Contains(s.ports, strconv.Itoa(a.Port)) {
-			list = append(list, s)
-		}
-	}
-	return list
 }
 
 // isKnownTool reports whether a host is named after software that no user request needs, such as Prometheus.

@@ -175,19 +175,24 @@ func (r *decoder) cachedConfig(name string, text []byte) *config {
 // errNotSearched is the reason why a configuration file or a Dockerfile that was opened is not searched.
 var errNotSearched = fmt.Errorf("only UTF-8 text of up to %d MiB is searched", maxConfig>>20)
 
+// textFor returns the text of a configuration file as s reads it.
+func (r *decoder) textFor(s *service, c *config) string {
+	return r.withHostName(s, substitute(c.text, s.environment))
+}
+
 // readConfigs adds calls from s to the addresses in its configuration files.
 func (r *decoder) readConfigs(s *service) {
 	for _, u := range s.configs {
 		addresses := u.addresses
-		if strings.Contains(u.text, "$") { // the addresses may depend on the environment variables of s
+		if strings.Contains(u.text, "$") || s.mayAddressMachine(u.text) { // the addresses may depend on the settings of s
 			if withinLimit := r.chargeSize(len(u.text), u.at); withinLimit {
-				addresses = topology.AddressesIn(substitute(u.text, s.environment))
+				addresses = topology.AddressesIn(r.textFor(s, u.config))
 			}
 		}
 		if withinLimit := r.chargeSize(len(addresses), u.at); !withinLimit {
 			return
 		}
-		for _, a := range addresses {
+		for _, a := range r.distinct(s, addresses) {
 			if u.users == 1 {
 				r.callFromOwnConfig(s, u, a)
 			} else {
@@ -201,7 +206,7 @@ func (r *decoder) readConfigs(s *service) {
 // in s.routes, unless the address is in a group of interchangeable servers.
 func (r *decoder) callFromOwnConfig(s *service, u configUse, a topology.Address) {
 	r.callAddresses(s, []topology.Address{a}, topology.Call{Source: u.name, Pos: u.at})
-	for _, to := range r.hosts[a.Host] {
+	for _, to := range r.servicesAt(s, a) {
 		if _, called := s.callIndex[to.Name]; called && a.Group == "" {
 			s.routes[to.Name] = true
 		}
@@ -212,7 +217,8 @@ func (r *decoder) callFromOwnConfig(s *service, u configUse, a topology.Address)
 // file does not show who calls whom, so a call is added only if the callee is in the depends_on list of s. The call is
 // marked as doubtful unless the depends_on entry confirms it.
 func (r *decoder) callFromSharedConfig(s *service, u configUse, a topology.Address) {
-	for _, to := range r.hosts[a.Host] {
+	targets := r.servicesAt(s, a)
+	for _, to := range targets {
 		entry, declared := s.startDependency(to.Name)
 		if !declared {
 			continue
@@ -222,5 +228,6 @@ func (r *decoder) callFromSharedConfig(s *service, u configUse, a topology.Addre
 			call.Doubt = fmt.Sprintf("found in %s, which %d services share", u.name, u.users)
 		}
 		r.addCall(s, to, call)
+		s.noteInactive(a, targets)
 	}
 }

@@ -2,8 +2,8 @@
 // each, and the calls between them.
 //
 // [Decode] loads and merges the files (files.go, project.go and variables.go), describes each service
-// (service.go), infers the calls (call.go, config.go and image.go), and merges replicas (cluster.go,
-// twins.go, programs.go, kafka.go and failover.go). The result is a topology.Topology.
+// (service.go), infers the calls (call.go, host.go, config.go and image.go), and merges replicas
+// (cluster.go, twins.go, programs.go, kafka.go and failover.go). The result is a topology.Topology.
 //
 // This package is not meant for users. It stays public only so that existing programs keep compiling.
 //

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -52,7 +53,7 @@ type disk map[string]topology.File
 // Open returns the file at the path name, relative to the directory of the file from. It returns errNoSuchFile if
 // there is none.
 func (d disk) Open(from, name string) (topology.File, error) {
-	file, there := d[path.Join(path.Dir(from), name)]
+	file, there := d[filepath.ToSlash(beside(from, name))]
 	if !there {
 		return file, errNoSuchFile{}
 	}
@@ -64,7 +65,7 @@ func (d disk) Open(from, name string) (topology.File, error) {
 func (d disk) List(from, folder string) []string {
 	var list []string
 	for name := range d {
-		if below, inside := strings.CutPrefix(name, path.Join(path.Dir(from), folder)+"/"); inside {
+		if below, inside := strings.CutPrefix(name, filepath.ToSlash(beside(from, folder))+"/"); inside {
 			list = append(list, path.Join(folder, below))
 		}
 	}

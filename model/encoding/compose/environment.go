@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,7 +18,7 @@ import (
 func (r *decoder) environment(s *service) []variable {
 	own := r.namedValues(s, "environment")
 	var fromFiles []variable
-	location := func(n projectNode) string { return path.Join(path.Dir(n.project.file), r.envFilePath(n)) }
+	location := func(n projectNode) string { return beside(n.project.file, r.envFilePath(n)) }
 	for _, n := range s.itemsAt("env_file", location) {
 		for _, v := range r.readEnvFile(n, own, fromFiles) {
 			if withinLimit := r.chargeSize(len(v.value)+bytesPerItem, v.at); withinLimit {
@@ -89,7 +89,7 @@ func (r *decoder) readEnvFile(n projectNode, own, earlier []variable) []variable
 	name := r.envFilePath(n)
 	f, err := r.open(n.project.file, name)
 	if err != nil {
-		if r.givenVariables != nil && path.Base(name) == ".env" {
+		if r.givenVariables != nil && filepath.Base(name) == ".env" {
 			return r.givenVariables
 		}
 		optional := !n.IsText() && n.Get("required").Text() == "false"

@@ -3,6 +3,7 @@ package compose
 import (
 	"cmp"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,9 +22,6 @@ type image struct {
 	earlier     []variable // the variables of the stages that are built before it
 }
 
-// lineContinuation matches a backslash at the end of a line.
-var lineContinuation = regexp.MustCompile(`\\[ \t]*\n`)
-
 // imageOf reads the Dockerfile of s, or its dockerfile_inline. The result has the variables of the ENV and ARG
 // instructions, and the files that COPY and ADD bring in and that may be configuration. It returns the zero image
 // if s is not built, or if the Dockerfile cannot be read or is larger than maxConfig.
@@ -36,16 +34,14 @@ func (r *decoder) imageOf(s *service) image {
 	context := r.interpolate(build.project, build.Node)
 	file := buildSetting(builds, "dockerfile")
 	name := cmp.Or(r.interpolate(file.project, file.Node), "Dockerfile")
-	dockerfile, found := r.openDockerfile(build.project, path.Join(context, name), buildSetting(builds, "dockerfile_inline"))
+	name = path.Join(context, name) // a question can have it, so it must not depend on the system
+	dockerfile, found := r.openDockerfile(build.project, name, buildSetting(builds, "dockerfile_inline"))
 	if !found {
 		return image{}
 	}
 
 	// Copied files are relative to the context, even if the Dockerfile is elsewhere.
-	contextFile := path.Join(context, "Dockerfile")
-	if !path.IsAbs(context) {
-		contextFile = path.Join(path.Dir(build.project.file), contextFile)
-	}
+	contextFile := beside(build.project.file, filepath.Join(context, "Dockerfile"))
 	target := buildSetting(builds, "target")
 	stages := r.readStages(contextFile, dockerfile, r.interpolate(target.project, target.Node))
 	built := *stages[len(stages)-1]
@@ -117,14 +113,8 @@ func (r *decoder) readStages(contextFile string, dockerfile topology.File, targe
 	built := &image{contextFile: contextFile}
 	stages := []*image{built}
 	byName := map[string]*image{}
-	// Join continued lines with a marker, so that they can still be counted.
-	const continued = "\x00"
-	joined := lineContinuation.ReplaceAllString(string(dockerfile.Data), continued)
-	line := 1
-	for text := range strings.SplitSeq(joined, "\n") {
+	for line, text := range instructionsOf(string(dockerfile.Data)) {
 		at := model.Pos{File: dockerfile.Name, Line: line, Column: 1}
-		line += 1 + strings.Count(text, continued)
-		text = strings.TrimSpace(strings.ReplaceAll(text, continued, " "))
 		instruction, args, _ := strings.Cut(text, " ")
 		switch strings.ToUpper(instruction) {
 		case "FROM":

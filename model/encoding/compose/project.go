@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"iter"
 	"maps"
-	"path"
 	"path/filepath"
 	"slices"
 
@@ -18,6 +17,14 @@ type project struct {
 	values   variables   // for interpolation
 	services *yaml.Node  // the "services" section
 	included definitions // the services of the files that it includes
+}
+
+// beside returns the name on disk of a path that is absolute, or starts from the folder of a file.
+func beside(file, name string) string {
+	if filepath.IsAbs(name) {
+		return filepath.Clean(name)
+	}
+	return filepath.Join(filepath.Dir(file), name)
 }
 
 // definitions holds the definitions of each service, by its name. Later ones override earlier ones.
@@ -147,8 +154,7 @@ func (r *decoder) includeItem(item *yaml.Node, p *project) definitions {
 		if isFirst := base == ""; isFirst {
 			base = f.Name
 			if folder != nil {
-				parentFolder := filepath.ToSlash(filepath.Dir(p.file))
-				base = path.Join(parentFolder, r.interpolate(p, folder), "compose.yaml")
+				base = beside(p.file, filepath.Join(r.interpolate(p, folder), "compose.yaml"))
 			}
 			values = r.includedVariables(p, base, envFiles)
 		}

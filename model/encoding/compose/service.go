@@ -29,6 +29,10 @@ type service struct {
 	discoveredBy   variable            // the label or variable by which a proxy discovers it
 	publicHosts    []string            // the host names whose requests that proxy sends to it
 
+	usesHostNetwork bool       // it has "network_mode: host"
+	missingProfile  string     // the inactive profile without which it does not run, if requests could need it; or ""
+	inactiveCallees []*service // the services with a missingProfile whose addresses it has
+
 	isStore          bool               // it is a data store
 	isProxy          bool               // it forwards requests
 	isPooler         bool               // it forwards requests to a data store
@@ -105,6 +109,9 @@ func (r *decoder) leaveOutIfUnneeded(s *service, jobs map[string]bool) {
 	case len(profiles) > 0 && !slices.ContainsFunc(profiles, isActive):
 		s.leftOutReason = "only runs with the profile " + profiles[0]
 		s.inactiveStore = s.isStore && s.Instances > 0
+		if isTool := bySoftware != "" && bySoftware != topology.Job; !isTool && !s.optional && s.Instances > 0 {
+			s.missingProfile = profiles[0]
+		}
 	case bySoftware != "" && bySoftware != topology.Job:
 		// A known tool keeps its reason.
 	case jobs[s.Name] || strings.HasSuffix(r.setting(s, "deploy", "mode"), "-job"):
@@ -290,6 +297,7 @@ func (r *decoder) describe(s *service) {
 
 	s.Instances = r.replicaCount(s)
 	s.ports = r.publishedPorts(s)
+	s.usesHostNetwork = r.setting(s, "network_mode") == "host"
 	if s.ports != nil && !s.isStore {
 		s.Entry = "port " + s.ports[0]
 	}

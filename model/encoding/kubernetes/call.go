@@ -75,10 +75,10 @@ func parseConfig(o object) *config {
 // an environment variable or as a file, so addValue searches the text once for each use.
 func (c *config) addValue(key, text string, at model.Pos) {
 	c.values[key] = text
-	for _, a := range topology.Addresses(key, text) {
+	for _, a := range byHost(topology.Addresses(key, text)) {
 		c.variableAddresses = append(c.variableAddresses, address{Address: a, source: key, at: at, key: key})
 	}
-	for _, a := range topology.AddressesIn(text) {
+	for _, a := range byHost(topology.AddressesIn(text)) {
 		c.fileAddresses = append(c.fileAddresses, address{Address: a, source: c.kind + " " + c.name, at: at, key: key})
 	}
 }
@@ -321,7 +321,7 @@ func (d *decoder) readVariable(w *workload, entry *yaml.Node, env environment) {
 	if w.pool.isKept && strings.Contains(value, "://") { // For a tool, PROMETHEUS_URL is not only telemetry.
 		key = "URL"
 	}
-	for _, a := range topology.Addresses(key, value) {
+	for _, a := range byHost(topology.Addresses(key, value)) {
 		d.callAddress(w, address{Address: a, source: name, at: entry.Pos()}, noDoubt)
 	}
 }
@@ -339,7 +339,7 @@ func (d *decoder) readArguments(w *workload, container *yaml.Node, env environme
 		if isFlag && !strings.ContainsAny(name, " \n") { // the name of a flag is a single word
 			flag = name
 		}
-		for _, a := range topology.Addresses(previousFlag, text) {
+		for _, a := range byHost(topology.Addresses(previousFlag, text)) {
 			a.Certain = false // an argument can name anything, so ignore unknown hosts
 			d.callAddress(w, address{Address: a, source: cmp.Or(flag, "arguments"), at: argument.Pos()}, noDoubt)
 		}
@@ -466,6 +466,7 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 		d.keepCallee(w.pool, p, &call)
 		if !p.leftOut && p != w.pool {
 			d.addCall(w.pool, p.Name, call)
+			d.topology.HostLists.Add(a.Address, p.Name)
 		}
 	}
 }
@@ -502,6 +503,7 @@ func (d *decoder) callUndefined(w *workload, a address, call topology.Call) {
 			at:     a.at,
 		})
 		d.addCall(w.pool, store.Name, call)
+		d.topology.HostLists.Add(a.Address, store.Name)
 		return
 	}
 	name, _, _ := strings.Cut(a.Host, ".svc")
@@ -517,6 +519,7 @@ func (d *decoder) callUndefined(w *workload, a address, call topology.Call) {
 	}
 	call.Doubt = "not defined in the files"
 	d.addCall(w.pool, name, call)
+	d.topology.HostLists.Add(a.Address, name)
 }
 
 // addCall records a call from a pool to the service named to, and marks the callee's pool as called. A pool has at

@@ -79,7 +79,7 @@ func (d *decoder) chargeWork(at model.Pos, steps int) bool {
 // newDecoder returns a decoder without objects.
 func newDecoder() *decoder {
 	return &decoder{
-		topology:        topology.Topology{Platform: topology.Kubernetes},
+		topology:        topology.Topology{Platform: topology.Kubernetes, PodOwners: map[string]string{}},
 		byReference:     map[reference][]object{},
 		configs:         map[int]*config{},
 		workloadByIndex: map[int]*workload{},

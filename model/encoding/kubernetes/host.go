@@ -31,6 +31,11 @@ func (d *decoder) resolve(host, namespace string) []*pool {
 	return list
 }
 
+// byHost returns the addresses of one setting or file without the further ports of a host, which lead to the same pools.
+func byHost(addresses []topology.Address) []topology.Address {
+	return topology.Distinct(addresses, func(a topology.Address) string { return a.Host })
+}
+
 // resolveInCluster returns the pools that a host name in the cluster refers to from a namespace, or nil if it is
 // unknown. The name is given as its dot-separated parts, without ".svc" and what follows it.
 func (d *decoder) resolveInCluster(parts []string, namespace string) []*pool {
@@ -41,9 +46,9 @@ func (d *decoder) resolveInCluster(parts []string, namespace string) []*pool {
 		if list := d.resolveService(parts[0], parts[1]); list != nil {
 			return list
 		}
-		return poolOfPod(parts[0], d.resolveService(parts[1], namespace))
+		return d.poolOfPod(parts[0], d.resolveService(parts[1], namespace))
 	case 3: // pod.name.namespace
-		return poolOfPod(parts[0], d.resolveService(parts[1], parts[2]))
+		return d.poolOfPod(parts[0], d.resolveService(parts[1], parts[2]))
 	}
 	return nil
 }
@@ -73,10 +78,14 @@ func namespacesMatch(a, b string) bool {
 }
 
 // poolOfPod returns a slice with the one pool, among pools, that contains the pod with the given name. A
-// pod's name starts with the name of its workload. It returns nil if no workload matches.
-func poolOfPod(name string, pools []*pool) []*pool {
+// pod's name starts with the name of its workload or custom resource. It returns nil if none matches.
+func (d *decoder) poolOfPod(name string, pools []*pool) []*pool {
 	for _, p := range pools {
 		if slices.ContainsFunc(p.workloads, func(w *workload) bool { return strings.HasPrefix(name, w.name+"-") }) {
+			return []*pool{p}
+		}
+		if p.resource != "" && strings.HasPrefix(name, p.resource+"-") {
+			d.topology.PodOwners[name] = p.Name
 			return []*pool{p}
 		}
 	}

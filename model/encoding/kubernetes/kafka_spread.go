@@ -61,12 +61,22 @@ func (d *decoder) placeStrimzi(kafka object, role string, total int) strimziPlac
 	return at
 }
 
+// usesZooKeeper reports whether a Strimzi cluster runs with ZooKeeper, which Strimzi 0.46 has dropped. A cluster that has
+// moved to KRaft can still have the section.
+func usesZooKeeper(kafka object) bool {
+	hasMoved := tryGet(kafka.Node, "metadata", "annotations", "strimzi.io/kraft").Text() == "enabled"
+	return tryGet(kafka.Node, "spec", "zookeeper") != nil && !hasMoved
+}
+
 // spreadStrimzi sets how the pods of p, which have a role in a Strimzi cluster, are kept apart. Since Strimzi 0.49, `rack`
-// adds no rule that spreads pods.
+// adds no rule that spreads pods, so it counts only for a cluster that must be older.
 func (d *decoder) spreadStrimzi(p *pool, kafka object, role string) {
 	spec := tryGet(kafka.Node, "spec", "kafka")
 	byRack := widestSpreadIn(tryGet(spec, "rack"), p.Instances)
 	at := d.placeStrimzi(kafka, role, p.Instances)
+	if usesZooKeeper(kafka) {
+		at.byRules = max(at.byRules, byRack)
+	}
 	p.Spread = min(at.byRules, topology.OverHosts)
 
 	// Neither a rule nor a rack can make up for too few zones, or for too many controllers in one.

@@ -108,7 +108,7 @@ func (d *decoder) readCustomResource(o object) {
 func (d *decoder) addOperatedPool(o object, op operator) {
 	software := topology.SoftwareOf("", op.software)
 	instances := sumAt(tryGet(o.Node, "spec"), strings.Split(op.instances, "."))
-	p := &pool{namespace: o.namespace, fileOrder: o.index}
+	p := &pool{namespace: o.namespace, fileOrder: o.index, resource: o.name}
 	p.Service = topology.Service{
 		Title:     software.Title,
 		Pos:       o.Pos(),

@@ -21,6 +21,8 @@ type Address struct {
 	For     Purpose
 	Kind    string // the software that the scheme or port implies, such as "MySQL", or ""
 	Group   string // addresses with the same non-empty group are alternatives, like the servers of an upstream
+	// HostList is the first host of the list that has this address, if that lists the members of one data store.
+	HostList string
 
 	Overlooked bool // earlier releases took it for a Mention
 }
@@ -110,6 +112,9 @@ func allAddresses(setting, value string) []Address {
 	for _, item := range strings.FieldsFunc(value, isSeparator) {
 		found.addItem(words, item)
 	}
+	if len(found) > 1 {
+		found.markHostLists(words, urls, value)
+	}
 	return found
 }
 
@@ -161,7 +166,7 @@ func namesAddress(words []string) bool {
 	return slices.Contains(addressWords, lastWord(words))
 }
 
-// An addressList collects the distinct hosts of one setting. Its methods take the words in the name of
+// An addressList collects the distinct addresses of one setting. Its methods take the words in the name of
 // that setting.
 type addressList []Address
 
@@ -235,7 +240,7 @@ func splitHostPort(text string) (host string, port int, ok bool) {
 }
 
 // add adds the address in text to l, unless the address is malformed or already listed, or l already has maxHosts
-// hosts. words is the name of the setting.
+// addresses. words is the name of the setting.
 func (l *addressList) add(words []string, text hostText) {
 	host, port, ok := splitHostPort(lookupPrefix().ReplaceAllString(text.hostPort, ""))
 	if !ok {
@@ -262,24 +267,20 @@ func (l *addressList) add(words []string, text hostText) {
 		a.Certain = false
 	}
 	isListed := slices.ContainsFunc(*l, func(other Address) bool {
-		if other.For == unneeded && a.For != unneeded {
-			return false
-		}
-		// Each port of Docker's host can lead to another container.
-		return other.Host == host && (other.Port == port || host != "host.docker.internal")
+		return other.Host == host && other.Port == port && (other.For == a.For || a.For == unneeded)
 	})
 	if len(*l) < maxHosts && !isListed {
 		*l = append(*l, a)
 	}
 }
 
-// AddressesIn returns the distinct hosts in the text of a configuration file. It applies Addresses to each line, and
+// AddressesIn returns the distinct addresses in the text of a configuration file. It applies Addresses to each line, and
 // skips comments and bare mentions of a name. None of the hosts is Certain, because such a file can contain examples
 // and settings for other systems. If a proxy balances between two or more servers, they share a Group. The name of
 // such a list of servers, as in an nginx upstream, does not count as a host.
 func AddressesIn(text string) []Address {
 	var found []Address
-	seenHosts := map[string]bool{}
+	seen := map[Address]bool{}
 	lists := serverLists{names: map[string]bool{}}
 	for line := range strings.Lines(text) {
 		indent := len(line) - len(strings.TrimLeft(line, " \t"))
@@ -295,8 +296,9 @@ func AddressesIn(text string) []Address {
 			setting, value = "", line
 		}
 		for _, a := range Addresses(setting, value) {
-			if !seenHosts[a.Host] && a.For != Mention {
-				seenHosts[a.Host] = true
+			key := Address{Host: a.Host, Port: a.Port, For: a.For}
+			if !seen[key] && a.For != Mention {
+				seen[key] = true
 				a.Certain = false
 				a.Group = group
 				found = append(found, a)
@@ -309,6 +311,34 @@ func AddressesIn(text string) []Address {
 	found = slices.DeleteFunc(found, isListName)
 	clearSingleGroups(found)
 	return found
+}
+
+// Distinct returns the addresses of one setting or file without those that add nothing to an earlier one with the same
+// destination. A later address counts if it is the first for requests, or if it reveals another data store.
+func Distinct(addresses []Address, destination func(Address) string) []Address {
+	if len(addresses) < 2 {
+		return addresses
+	}
+	type use struct{ destination, store string }
+	var distinct []Address
+	isSeen := map[string]bool{}
+	isAsked := map[use]bool{}
+	for _, a := range addresses {
+		u := use{destination: destination(a)}
+		if a.Certain {
+			u.store = a.Kind
+		}
+		if !isSeen[u.destination] || a.For == Ask && !isAsked[u] {
+			distinct = append(distinct, a)
+		}
+		isSeen[u.destination] = true
+		if a.For == Ask {
+			isAsked[u] = true
+			isAsked[use{destination: u.destination}] = true
+		}
+	}
+	clearSingleGroups(distinct)
+	return distinct
 }
 
 // serverLists follows the lists of interchangeable servers, such as nginx upstreams, through a configuration file.
@@ -375,7 +405,7 @@ var serverListStart = lazyRegexp(
 
 const (
 	maxValue = 64 << 10 // bytes in the value of a setting
-	maxHosts = 100      // hosts in one setting
+	maxHosts = 100      // addresses in one setting
 	minPort  = 21       // lower numbers are more likely to be versions, as in postgres:16
 	maxPort  = 65535
 )

@@ -93,7 +93,7 @@ func TestAddressesIn(t *testing.T) {
 	tests := []struct{ text, want string }{
 		{"upstream app {\n  server web:8000;\n  server web2:8000;\n}\n# http://old\n" +
 			"server {\n  proxy_pass http://app;\n}\nurl: http://auth:9999/verify\nhost: web\n",
-			"web/1 web2/1 auth"},
+			"web/1 web2/1 auth web"},
 		{"backend app\n  server a web:80 check\n  server b web2:80 check\n" +
 			"backend other\n  server c api:80\nlisten stats\n  bind *:9000\n",
 			"web/1 web2/1 api"},

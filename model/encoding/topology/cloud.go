@@ -8,6 +8,8 @@ type Cloud struct {
 	Inputs  []string  // where the values of variables came from, other than their defaults
 	Assumed []string  // one sentence for each assumption that fills a gap in the files
 
+	HostLists HostLists
+
 	Questions []Question
 	Ignored   []Ignored
 	Headline  string // the service that the user has chosen for the headline, or ""

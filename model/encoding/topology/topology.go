@@ -29,6 +29,9 @@ type Topology struct {
 	Ignored   []Ignored
 	Headline  string // the service that the user has chosen for the headline, or ""
 
+	HostLists HostLists
+	PodOwners map[string]string // by the name of a pod in an address: its service, if an operator runs that
+
 	Monitored bool // it comes from the history of the calls in Prometheus
 
 	Former *Topology // the same files with the sets of replicas that earlier releases formed, if these may differ
