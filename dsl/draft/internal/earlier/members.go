@@ -31,7 +31,7 @@ func followMembers(doc *marked.Model, t *topology.Topology) *topology.Topology {
 		}
 		delete(isFree, inModel[s.Name])
 	}
-	into := doc.MergedNames()
+	into := doc.MergedNames(topology.Compose)
 	names := map[string]string{}
 	for _, s := range unrecorded {
 		for _, member := range append([]string{s.Name}, s.Merged...) {
@@ -106,7 +106,7 @@ func keepMembers(doc *marked.Model, t *topology.Topology) *topology.Topology {
 	}
 	former := followMembers(doc, t.Former)
 	doc.ReadAllRecords(former)
-	into := doc.MergedNames()
+	into := doc.MergedNames(topology.Compose)
 	var separate []string
 	for _, name := range namesOnlyIn(former, t) {
 		if doc.Record.Services[name] != nil {

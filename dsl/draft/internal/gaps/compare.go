@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"nines/dsl/draft/internal/legacy"
 	"nines/dsl/draft/internal/marked"
@@ -195,13 +196,14 @@ func lostProof(was, now *marked.Model, headline []string) (lost []string) {
 }
 
 // lostDependencies returns the callees that the import has taken away from the headline. It leaves out a renamed
-// callee, and one whose placeholder the user has described. It also leaves out one that is clearly retired: it has left
-// the files along with the call, it has no database, and neither another callee nor one of the hiding questions can
-// have taken its place.
+// or joined callee, and one whose placeholder the user has described. It also leaves out one that is clearly retired: it
+// has left the files along with the call, it has no database, and neither another callee nor one of the hiding questions
+// can have taken its place.
 func lostDependencies(was, now *marked.Model, headline []string, renamed map[string]string, hiding []*Question) (lost []string) {
 	had, has := was.Below(headline...), now.Below(headline...)
 	calls := now.ImportedCalls()
 	isSentinel := now.WithFact(marked.FactSentinel)
+	isJoined := joinedPlaceholders(was, now, has)
 	newNames := slices.Collect(maps.Values(renamed))
 	for caller, callees := range was.ImportedCalls() {
 		gained := naming.Without(naming.Without(calls[caller], callees), newNames)
@@ -214,6 +216,7 @@ func lostDependencies(was, now *marked.Model, headline []string, renamed map[str
 			_, isInFiles := calls[callee]
 			isRetired := !isInFiles && len(gained) == 0 && !hasDatabase(was, was.Below(callee), has)
 			isFound := callee == naming.UnknownDatabase && hasDatabase(now, has, had) ||
+				isJoined[callee] ||
 				isSentinel[callee] && slices.ContainsFunc(calls[callee], func(store string) bool { return has[store] })
 			if len(hiding) > 0 || !isAnswered && !isRetired && !isFound && renamed[callee] == "" {
 				lost = append(lost, callee)
@@ -221,6 +224,37 @@ func lostDependencies(was, now *marked.Model, headline []string, renamed map[str
 		}
 	}
 	return lost
+}
+
+// joinedPlaceholders returns the placeholders of was that now counts as members of one of the reached names.
+func joinedPlaceholders(was, now *marked.Model, reached map[string]bool) map[string]bool {
+	isJoined := map[string]bool{}
+	wasExternal := was.WithFact(marked.FactExternal)
+	for _, platform := range []topology.Platform{topology.Kubernetes, topology.Compose} {
+		for member, cluster := range now.MergedNames(platform) {
+			isJoined[member] = wasExternal[member] && reached[cluster]
+		}
+	}
+	owners := addressOwners(now) // Terraform saves no members, but their hosts
+	for host, name := range addressOwners(was) {
+		if b := was.Find(name); b != nil && b.Words["managed"] && reached[owners[host]] {
+			isJoined[name] = true
+		}
+	}
+	return isJoined
+}
+
+// addressOwners maps each host in an [address] comment to the name of its declaration.
+func addressOwners(doc *marked.Model) map[string]string {
+	owners := map[string]string{}
+	for _, c := range doc.Notes() {
+		if m := marked.LeadingMarker(c.Text); m.Tag == marker.Address {
+			for host := range strings.FieldsSeq(marker.TextAfter(c.Text)) {
+				owners[host] = m.Value
+			}
+		}
+	}
+	return owners
 }
 
 // isDescribed reports whether name is a placeholder whose availability the user has given.

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"nines/dsl/draft/internal/defaults"
 	"nines/dsl/draft/internal/marked"
@@ -84,9 +85,10 @@ func Questions(text []byte, sys *model.System, headline []string) []*Question {
 type inquiry struct {
 	doc          *marked.Model
 	headline     []string
-	reached      map[string]bool // the names that the headline depends on
-	imported     map[string]bool // the names in the records
-	main         string          // the first service of the headline
+	reached      map[string]bool        // the names that the headline depends on
+	imported     map[string]bool        // the names in the records
+	wasImported  func() map[string]bool // the names that have import settings
+	main         string                 // the first service of the headline
 	questions    []*Question
 	byDependency map[string]*Question
 	calleesOf    map[string]*Question // the questions of askForCalls, by the caller
@@ -101,6 +103,7 @@ func openQuestions(doc *marked.Model, headline []string) []*Question {
 		headline:     headline,
 		reached:      doc.Below(headline...),
 		imported:     map[string]bool{},
+		wasImported:  sync.OnceValue(func() map[string]bool { return doc.WithFact(marked.FactRules) }),
 		byDependency: map[string]*Question{},
 		calleesOf:    map[string]*Question{},
 		aboutStore:   map[string]*Question{},
@@ -131,6 +134,11 @@ func (in *inquiry) isReachedService(name string) bool {
 	return in.reached[name] && b != nil && b.Keyword == "service"
 }
 
+// isGone reports whether an import wrote a declaration that its files no longer have.
+func (in *inquiry) isGone(name string) bool {
+	return !in.imported[name] && in.wasImported()[name]
+}
+
 func (in *inquiry) ask(q *Question) {
 	q.Lines = []int{in.comment.Pos.Line}
 	_, _, q.subject = marker.SplitQuestion(marked.LeadingMarker(in.comment.Text))
@@ -159,6 +167,9 @@ func (in *inquiry) read(c *syntax.Comment) {
 			return
 		}
 		for _, name := range names {
+			if in.isGone(name) {
+				continue
+			}
 			if (m.Tag == marker.Uncalled || in.doc.IsStore(name)) && in.doc.IsVisible(name, nil) && !otherServiceMentions(in.doc, name) {
 				in.askToAdd(marker.AboutUncalled, "Do requests need "+name+"? The files show no calls to it.", in.main, name)
 			}
@@ -194,7 +205,7 @@ func (in *inquiry) askForCalls(topic marker.Topic, text, caller string, backends
 	public := in.doc.MarkedNames(marker.Public)
 	callees := slices.DeleteFunc(in.doc.ServicesFromTop(), func(name string) bool {
 		isOnlyForUsers := slices.Contains(public, name) && !slices.Contains(backends, name)
-		return uses[name] > 1 || isOnlyForUsers || in.doc.Below(name)[caller]
+		return uses[name] > 1 || isOnlyForUsers || in.isGone(name) || in.doc.Below(name)[caller]
 	})
 	if len(callees) == 0 {
 		return
@@ -239,6 +250,7 @@ func (in *inquiry) readQuestion(m marker.Marker, text string) {
 	switch topic {
 	case marker.AboutData:
 		databases := strings.FieldsFunc(subject, func(c rune) bool { return c == ',' || c == ' ' })
+		databases = slices.DeleteFunc(databases, in.isGone)
 		name := "database"
 		if len(databases) > 0 {
 			name = databases[0]

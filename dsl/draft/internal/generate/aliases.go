@@ -19,7 +19,7 @@ func AliasesOf(t *topology.Topology) (aliases []marked.Alias) {
 	}
 	for _, s := range t.Services {
 		for _, member := range s.Merged {
-			if name := formerNames[member]; name != "" && !isTaken[name] {
+			if name := formerNames[member]; name != "" && !isTaken[name] && !s.External {
 				aliases = append(aliases, marked.Alias{Name: name, Service: names[s.Name]})
 			}
 		}

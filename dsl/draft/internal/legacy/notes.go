@@ -45,6 +45,28 @@ func WithoutGuess(text string) string {
 	return strings.Trim(guessSentence().ReplaceAllString(text, ""), " ;")
 }
 
+var doubt = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^# \[unconfirmed\] (` + strings.Join([]string{
+		`a setting mentions its name, but not as an address`,
+		`allowed by NetworkPolicy \S+, which covers several services`,
+		`found in (a setting that|\S+, which) \d+ services share`,
+		`found in (ConfigMap|Secret) \S+, which (\d+ workloads share|has this workload's name but is not mounted)`,
+		`inferred only from the similar names`,
+		`it may only receive telemetry`,
+		`it would be left out \([^)]+\), but \S+ leads to it`,
+		`listed in (depends_on|links), but no setting has its address`,
+		`no other controllers are in its namespace`,
+		`only one of several routes leads to it`,
+		`several services have the name \S+`,
+		`the address matches \S+ \S+, but no Service`,
+		`\S+ resolves to several services`,
+	}, "|") + `)$`)
+})
+
+// IsDoubt reports whether an [unconfirmed] comment has just the words that an import of Kubernetes or Compose files gave
+// it. No record has these. It is false for a guessed store.
+func IsDoubt(comment string) bool { return doubt().MatchString(comment) }
+
 // ListsSetting reports whether an [ignored] comment lists a setting, which a later release may ask about instead.
 func ListsSetting(comment, setting string) bool {
 	return strings.Contains(strings.ReplaceAll(comment, ",", ""), " "+setting+" ")

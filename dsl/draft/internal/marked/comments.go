@@ -60,6 +60,19 @@ func (doc *Model) IsAlone(c *syntax.Comment) bool {
 	return IsBlank(doc.Text[doc.LineStart(c.Pos.Offset):c.Pos.Offset])
 }
 
+// WithCommentsAround returns the lines of s, with the user's comments on the lines right above and below.
+func (doc *Model) WithCommentsAround(s syntax.Statement) string {
+	at := s.Extent()
+	from, to := doc.LineStart(at.Pos.Offset), doc.LineEnd(at.EndPos.Offset)
+	for _, c := range doc.CommentsIn(doc.LineStart(max(from-1, 0)), doc.LineEnd(doc.NextLineStart(to))) {
+		if doc.IsAlone(c) && LeadingMarker(c.Text).Tag == "" {
+			from = min(from, c.Pos.Offset)
+			to = max(to, c.EndPos.Offset)
+		}
+	}
+	return string(doc.Text[from:to])
+}
+
 // MarkedNames returns the names that the markers with the given tag list.
 func (doc *Model) MarkedNames(tag string) []string {
 	var names []string

@@ -184,9 +184,13 @@ func (doc *Model) ReplaceClause(clause syntax.Node, lines string) {
 	case lines == "" && IsBlank(doc.Text[start:from]):
 		from, to = start, doc.NextLineStart(end)
 	}
-	line := doc.Text[start:end]
-	indent := string(line[:len(line)-len(bytes.TrimLeft(line, " \t"))])
-	doc.Edits = append(doc.Edits, Edit{From: from, To: to, Text: strings.ReplaceAll(lines, "\n", "\n"+indent)})
+	doc.Edits = append(doc.Edits, Edit{From: from, To: to, Text: strings.ReplaceAll(lines, "\n", "\n"+doc.IndentAt(start))})
+}
+
+// IndentAt returns the white space that begins the line with a byte offset.
+func (doc *Model) IndentAt(offset int) string {
+	line := doc.Text[doc.LineStart(offset):doc.LineEnd(offset)]
+	return string(line[:len(line)-len(bytes.TrimLeft(line, " \t"))])
 }
 
 // An Edit replaces the bytes text[from:to] of a model.

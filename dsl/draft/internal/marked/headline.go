@@ -6,6 +6,7 @@ import (
 
 	"nines/dsl/draft/internal/marker"
 	"nines/dsl/draft/internal/naming"
+	"nines/model/encoding/topology"
 )
 
 // WithEntry returns the model with the comment that gives the named service the headline, in place of any earlier
@@ -17,7 +18,7 @@ func WithEntry(text []byte, name string) (updated []byte, services []string) {
 		name = naming.For(name)
 	}
 	if !doc.HasResult(name) {
-		name = doc.MergedNames()[name]
+		name = doc.MergedNames(topology.Compose)[name]
 	}
 	if !doc.HasResult(name) {
 		return nil, doc.ServicesFromTop()

@@ -32,7 +32,7 @@ func (doc *Model) NextLineStart(offset int) int { return min(doc.LineEnd(offset)
 
 // OffsetAfter returns the offset at which to insert text after a statement. That is the end of its last line, unless
 // more code follows on that line.
-func (doc *Model) OffsetAfter(s syntax.Statement) int {
+func (doc *Model) OffsetAfter(s syntax.Node) int {
 	end := s.Extent().EndPos.Offset
 	if lineEnd := doc.LineEnd(end); IsBlank(doc.Code[end:lineEnd]) {
 		return lineEnd
@@ -58,7 +58,7 @@ func (doc *Model) ChecksumOf(s syntax.Statement) string {
 
 // SpanOf returns the byte offsets of the start and the end of s in the model text. The end includes a comment that
 // follows s on its last line.
-func (doc *Model) SpanOf(s syntax.Statement) (from, to int) {
+func (doc *Model) SpanOf(s syntax.Node) (from, to int) {
 	return s.Extent().Pos.Offset, doc.OffsetAfter(s)
 }
 

@@ -29,6 +29,17 @@ func IsPlainNeed(n *syntax.Need) bool {
 	return isRef && n.Via == nil && n.Demand == nil
 }
 
+// PlainNeed returns the `needs` clause of a service that has callee as a plain name, and the index of that item. It
+// returns nil if there is none.
+func (doc *Model) PlainNeed(service, callee string) (*syntax.Needs, int) {
+	for _, needs := range syntax.OfType[*syntax.Needs](doc.ClausesNaming(service, callee)) {
+		if i := slices.IndexFunc(needs.Items, func(n *syntax.Need) bool { return doc.CodeOf(n) == callee }); i >= 0 {
+			return needs, i
+		}
+	}
+	return nil, 0
+}
+
 // ServicesFromTop returns the names of the top-level services, starting with those that the fewest others refer to.
 // It leaves out the aliases.
 func (doc *Model) ServicesFromTop() []string {

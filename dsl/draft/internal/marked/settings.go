@@ -144,9 +144,9 @@ func (saved SavedSettings) Members() (names []string) {
 }
 
 // MergedNames maps the name of each member to the service of the model into which it was merged.
-func (doc *Model) MergedNames() map[string]string {
+func (doc *Model) MergedNames(of topology.Platform) map[string]string {
 	into := map[string]string{}
-	settings := doc.ReadSettings(topology.Compose)
+	settings := doc.ReadSettings(of)
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		for _, member := range settings[name].Members() {
 			into[member] = name

@@ -138,6 +138,10 @@ func (u *update) handleRemoved() {
 		if caller == naming.UnknownDatabase && hasUneditedPlaceholder(u.doc) { // see withoutPlaceholder
 			continue
 		}
+		if head := u.obsolete[caller]; head != "" { // see withoutMembers
+			u.doc.Report("Removed %s, because %s stands for its whole cluster.", caller, head)
+			continue
+		}
 		if calleesNow[caller] == nil {
 			u.doc.Report("%s is no longer in %s. Delete it from the model if it is gone for good.",
 				caller, u.drafter.Topology.Source())
@@ -148,7 +152,7 @@ func (u *update) handleRemoved() {
 			stillCalled := calleesNow[caller][callee] || inOtherImport
 			inModel := b.Words[callee] // the caller's declaration mentions the callee
 			replacesCall := slices.ContainsFunc(withheld[caller], func(to string) bool { return calleesNow[callee][to] })
-			if stillCalled || !inModel || replacesCall {
+			if stillCalled || !inModel || replacesCall || u.obsolete[callee] != "" {
 				continue
 			}
 			if removed := removeCall(u.doc, b, callee); removed {

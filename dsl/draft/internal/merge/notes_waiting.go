@@ -12,7 +12,7 @@ import (
 
 // staysAsItIs reports whether the update would change nothing if it had the notes with these keys.
 func (u *update) staysAsItIs(keys []string) bool {
-	if len(u.doc.Edits) > 0 || u.doc.ChangesHeadline(u.drafter.Topology.Headline) {
+	if len(u.doc.Edits) > 0 || u.doc.ChangesHeadline(u.drafter.Topology.Headline) || u.staleDoubts(u.doc) != nil {
 		return false
 	}
 	trial := newUpdate(u.doc.Text)

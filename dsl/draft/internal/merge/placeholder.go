@@ -1,6 +1,7 @@
 package merge
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -21,16 +22,8 @@ func hasUneditedPlaceholder(doc *marked.Model) bool {
 	if b == nil || param == nil {
 		return false
 	}
-	// Include the user's comments right above and below.
-	at := b.Statement.Extent()
-	from, to := doc.LineStart(at.Pos.Offset), doc.LineEnd(at.EndPos.Offset)
-	for _, c := range doc.CommentsIn(doc.LineStart(max(from-1, 0)), doc.LineEnd(doc.NextLineStart(to))) {
-		if doc.IsAlone(c) && marked.LeadingMarker(c.Text).Tag == "" {
-			from, to = min(from, c.Pos.Offset), max(to, c.EndPos.Offset)
-		}
-	}
 	code := generate.ExternalText(naming.UnknownDatabase, naming.UnknownDatabaseTitle, "managed")
-	remark, isGenerated := strings.CutPrefix(spell.SingleSpaced(string(doc.Text[from:to])), code+" # ")
+	remark, isGenerated := strings.CutPrefix(spell.SingleSpaced(doc.WithCommentsAround(b.Statement)), code+" # ")
 	if keys, isSaved := doc.Settings[naming.UnknownDatabase].RemarkKeys(); isSaved {
 		isUsers := func(part string) bool { return !slices.Contains(keys, marked.RemarkKey(part)) }
 		isGenerated = isGenerated && !slices.ContainsFunc(strings.Split(remark, "; "), isUsers)
@@ -64,14 +57,7 @@ func (u *update) withoutPlaceholder(text []byte, notes []string) []byte {
 	if next.WordCounts()[naming.UnknownDatabase] != 1 {
 		return text
 	}
-	at := next.Find(naming.UnknownDatabase).Statement.Extent()
-	from := next.LineStart(at.Pos.Offset)
-	next.DeleteBytes(from, next.NextLineStart(at.EndPos.Offset))
-	for _, c := range next.File.Comments {
-		if m := marked.LeadingMarker(c.Text); m.Tag == marker.Settings && strings.HasPrefix(m.Value, naming.UnknownDatabase+";") {
-			next.RemoveComment(c)
-		}
-	}
+	deletePlaceholder(next, naming.UnknownDatabase)
 	questions := placeholderQuestions(u.doc)
 	current := map[string]string{} // by key
 	for _, note := range notes {
@@ -86,4 +72,31 @@ func (u *update) withoutPlaceholder(text []byte, notes []string) []byte {
 	}
 	u.doc.Report("Removed %s, which is no longer used.", naming.UnknownDatabase)
 	return marked.ApplyEdits(next.File, text, next.Edits)
+}
+
+// deletePlaceholder deletes the line of a placeholder, and its settings.
+func deletePlaceholder(doc *marked.Model, name string) {
+	at := doc.Find(name).Statement.Extent()
+	doc.DeleteBytes(doc.LineStart(at.Pos.Offset), doc.NextLineStart(at.EndPos.Offset))
+	for _, c := range doc.File.Comments {
+		if m := marked.LeadingMarker(c.Text); m.Tag == marker.Settings && strings.HasPrefix(m.Value, name+";") {
+			doc.RemoveComment(c)
+		}
+	}
+}
+
+// withoutMembers returns the model without the placeholders in u.obsolete, and without the dependencies on them. It
+// takes one at a time, because two removals from one `needs` list can overlap.
+func (u *update) withoutMembers(text []byte) []byte {
+	for _, name := range slices.Sorted(maps.Keys(u.obsolete)) {
+		next := marked.Read(text)
+		for _, caller := range u.doc.Record.Order {
+			if needs, i := next.PlainNeed(caller.Name, name); needs != nil {
+				next.RemoveNeed(needs, i)
+			}
+		}
+		deletePlaceholder(next, name)
+		text = marked.ApplyEdits(next.File, text, next.Edits)
+	}
+	return text
 }

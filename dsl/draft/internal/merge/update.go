@@ -24,6 +24,7 @@ type update struct {
 	before, after *generate.Drafter // previews of the files at the last import and now; see settings.go
 	corrections   *earlier.Corrections
 	addedCall     bool
+	obsolete      map[string]string // see reading.WithOnePlaceholder
 }
 
 func newUpdate(text []byte) *update { return &update{doc: marked.Read(text)} }
@@ -42,6 +43,8 @@ func newUpdate(text []byte) *update { return &update{doc: marked.Read(text)} }
 //     all.
 //   - Changed probes and recovery settings are applied, unless the user has changed those values.
 //   - A call that is gone is removed if it still has the form in which it was imported.
+//   - The placeholders for the members of one cluster become one, apart from those on which the user has worked.
+//   - Open questions and [unconfirmed] comments follow the files.
 //
 // Nothing else is changed, and neither a param nor anything that the user wrote is deleted. Services that are gone, and
 // changes that have no clear place in the model, are only reported.
@@ -114,13 +117,17 @@ func updateOnce(original []byte, t *topology.Topology, corrections *earlier.Corr
 func (u *update) finish(notes, keys []string) []byte {
 	u.insertRecord(keys)
 	updated := u.dropObsolete(marked.ApplyEdits(u.doc.File, u.doc.Text, u.doc.Edits))
+	updated = u.withoutMembers(updated)
 	updated = u.withoutPlaceholder(updated, notes)
 	updated = u.withNotes(updated, notes, keys)
+	updated = u.withCurrentDoubts(updated)
 	if !bytes.Equal(updated, u.doc.Text) {
 		next := marked.Read(updated)
 		next.MarkUnusedParams(u.doc)
 		u.doc.Changes = append(u.doc.Changes, next.Changes...)
 		u.updateRemarks(next)
+		u.renewQuestions(next, notes)
+		u.renewUnknownCalls(next)
 		updated = marked.ApplyEdits(next.File, updated, next.Edits)
 	}
 	if u.doc.Changes != nil && u.doc.IsDraft() {
@@ -149,6 +156,7 @@ func (u *update) prepare(t *topology.Topology) *topology.Topology {
 	u.doc.ReadAllRecords(t)
 	t, others := reading.JoinOtherFiles(u.doc, t) // connects calls to services that were imported from other files
 	u.doc.Settings = u.doc.ReadSettings(t.Platform)
+	t, u.obsolete = reading.WithOnePlaceholder(u.doc, t)
 	t = reading.Apply(u.doc, t, u.corrections)
 	u.setDrafter(t, slices.Concat(others, resources))
 	if u.doc.IsDraft() {

@@ -51,19 +51,16 @@ func (o *Outline) StructureNotes() []string {
 	for _, m := range o.Members {
 		isCalled := callers[m.Name] != nil
 		if slices.Contains(withoutData, m.Name) {
-			text := "Where does " + m.Name + " keep its data? "
+			finding := noDatabase
 			if placeholder >= 0 && hasPlaceholder[m.Name] {
-				text += naming.UnknownDatabase + " is " + o.Members[placeholder].Remark + "."
-			} else {
-				text += "It reaches no database."
+				finding = naming.UnknownDatabase + " is " + o.Members[placeholder].Remark + "."
 			}
-			notes = append(notes, questionNote(marker.AboutData, text, m.Name, databases...))
+			notes = append(notes, dataNote(m.Name, finding, databases))
 		}
 		if o.mayBeHeadline(m, public, callers) {
 			lacksData := !showsData[m.Name] && !reachesOtherFiles[m.Name]
 			if callees := possibleCallees(uncalled, naming.Reachable([]string{m.Name}, callersOf), lacksData); callees != nil {
-				text := "Which services does " + m.Name + " call? The files show no caller of " + spell.List(callees) + "."
-				notes = append(notes, questionNote(marker.AboutCallees, text, m.Name, callees...))
+				notes = append(notes, calleesNote(m.Name, callees))
 			}
 		}
 		for _, store := range m.Namesakes {
@@ -80,6 +77,24 @@ func (o *Outline) StructureNotes() []string {
 		}
 	}
 	return notes
+}
+
+const noDatabase = "It reaches no database."
+
+func dataNote(service, finding string, databases []string) string {
+	return questionNote(marker.AboutData, "Where does "+service+" keep its data? "+finding, service, databases...)
+}
+
+func calleesNote(service string, callees []string) string {
+	text := "Which services does " + service + " call? The files show no caller of " + spell.List(callees) + "."
+	return questionNote(marker.AboutCallees, text, service, callees...)
+}
+
+// HasOwnWords reports whether a [question] comment has just the words that follow from its marker.
+func HasOwnWords(comment string) bool {
+	_, service, rest := marker.SplitQuestion(marked.LeadingMarker(comment))
+	names := naming.Without(strings.Split(rest, ", "), []string{""})
+	return comment == dataNote(service, noDatabase, names) || len(names) > 0 && comment == calleesNote(service, names)
 }
 
 // possibleCallees returns the first few uncalled applications that a service may call without the files showing it.

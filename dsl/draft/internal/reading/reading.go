@@ -17,7 +17,8 @@ import (
 // ForNewModel returns t as a first import reads it.
 func ForNewModel(t *topology.Topology) *topology.Topology {
 	empty := &marked.Model{Record: &marked.Record{}}
-	t = Apply(empty, WithWholeClusters(nil, forEntry(t, t.Headline)), &earlier.Corrections{})
+	t, _ = WithOnePlaceholder(empty, WithWholeClusters(nil, forEntry(t, t.Headline)))
+	t = Apply(empty, t, &earlier.Corrections{})
 	t, unfitted := WithHiddenStores(empty, t, generate.NewDrafter(t).Outline())
 	return WithUnknownDatabase(empty, t, generate.NewDrafter(t).Outline(), unfitted)
 }

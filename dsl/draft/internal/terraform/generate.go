@@ -28,6 +28,7 @@ const usualZones = 3
 // New returns the text of a formatted model for a system that was read from Terraform.
 // The model ends with a comment that lists what was generated (a marked.CloudRecord), for use by Update.
 func New(c *topology.Cloud) []byte {
+	c = withOnePlaceholder(c, &marked.Model{}, &marked.CloudRecord{})
 	text := cloudText(cloudWithUnknownDatabase(c, &marked.Model{}, &marked.CloudRecord{}))
 	record := recordOf(marked.Read(text), c)
 	return spell.Format(fmt.Appendf(text, "\n%s\n", record.Text()))

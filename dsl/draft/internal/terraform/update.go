@@ -52,11 +52,12 @@ func Update(text []byte, c *topology.Cloud) (updated []byte, changes []string, e
 func updateCloudOnce(text []byte, c *topology.Cloud, corrections *earlier.Corrections) ([]byte, []string, error) {
 	m := &merge{doc: marked.Read(text), corrections: corrections, awaited: map[string]bool{}}
 	original := m.doc
+	m.lastRecord = m.doc.ReadCloudRecord()
+	c = withOnePlaceholder(c, m.doc, m.lastRecord)
 	cloud := *c
 	if chosen := m.doc.MarkedServices(marker.Entry); cloud.Headline == "" && chosen != nil {
 		cloud.Headline = chosen[0]
 	}
-	m.lastRecord = m.doc.ReadCloudRecord()
 	if hasQuestions := m.doc.HasNote(marker.Public); hasQuestions || m.lastRecord.ByName[naming.UnknownDatabase] != nil {
 		cloud = *cloudWithUnknownDatabase(&cloud, m.doc, m.lastRecord)
 	}
