@@ -11,7 +11,12 @@ import (
 // meanOfLives returns the mean statistics of some lives of the service s, with the mission in hours.
 func meanOfLives(t *testing.T, text string, mission float64, lives int) stats.Vector {
 	t.Helper()
-	x := compiled(t, simtest.Load(t, text))
+	p := &Program{Subsystem: &Subsystem{Sys: simtest.Load(t, text), Effort: math.Inf(1), InMission: mission > 0}}
+	if err := p.Build(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	x := NewProcess(p)
+	p.BuildPools(x)
 	x.Stream.Start(1, 0, 0)
 	rules := LifeRules{FinalOutage: x.P.FinalOutage(), Mission: mission * simtest.Hour}
 	var mean stats.Vector

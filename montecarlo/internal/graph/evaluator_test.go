@@ -83,7 +83,7 @@ func compare(t *testing.T, ev *Evaluator) (int, bool) {
 	seen := 0
 	for n := range ev.Nodes {
 		sent := &ev.Nodes[ev.G.Lossless[n]]
-		if sent.Value.Up(0) && !sent.Full && !slices.ContainsFunc(ev.G.HardDependencies(n).Nodes, ev.G.Degrades) {
+		if sent.Value.Up(0) && !sent.Full && !ev.G.CanDegrade(n) {
 			t.Fatalf("node %d %+v: plain, and up but not full", n, *ev.G.Nodes[n].Def)
 		}
 		want, err := reference.Shares(n)

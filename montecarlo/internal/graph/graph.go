@@ -339,13 +339,39 @@ func (g *Graph) HardDependencies(from int) *dependencySet {
 	return c
 }
 
-// Degrades reports whether node n can be degraded although all its requests succeed. That is possible for:
-//   - a fallback, a cache or a negation
+// CanDegrade reports whether a node can be degraded although all its requests succeed.
+//
+// A negation is fully working whenever it is up, so it hides the health of the nodes below it. But if it splits the
+// requests, as in `a or not(a)`, the alternatives may serve all of them although none is fully working.
+func (g *Graph) CanDegrade(node int) bool {
+	sys := g.Structure.System
+	isNegation := func(n int) bool { return sys.Nodes[n].Kind == model.Not }
+	splits := func(n int) bool { return isNegation(n) && !sys.HasSingleOutcome(n) }
+	if slices.ContainsFunc(g.HardDependencies(node).Nodes, splits) {
+		return true
+	}
+	seen := map[int]bool{node: true}
+	for queue := []int{node}; len(queue) > 0; queue = queue[1:] {
+		if g.degrades(queue[0]) {
+			return true
+		}
+		for _, child := range sys.Nodes[queue[0]].Children {
+			if !seen[child] && !isNegation(queue[0]) {
+				seen[child] = true
+				queue = append(queue, child)
+			}
+		}
+	}
+	return false
+}
+
+// degrades reports whether node n can be degraded by its own rule although all its requests succeed. That is possible for:
+//   - a fallback or a cache
 //   - a mix with a branch that gets no requests
 //   - a service that has a soft dependency, or whose bad deploys hit no requests
-func (g *Graph) Degrades(n int) bool {
+func (g *Graph) degrades(n int) bool {
 	switch def := g.Nodes[n].Def; def.Kind {
-	case model.Else, model.Cached, model.Not:
+	case model.Else, model.Cached:
 		return true
 	case model.Mix:
 		return slices.ContainsFunc(def.Shares, func(share model.Prob) bool { return share.P == 0 })

@@ -366,3 +366,33 @@ func TestFewOutagesKeepTheirExactPass(t *testing.T) {
 		}
 	}
 }
+
+// TestMissionEndsLifeOfConstantRates has a pair that fails within its mission with the probability (1 - e^-0.1)².
+func TestMissionEndsLifeOfConstantRates(t *testing.T) {
+	const pair = "mission 1y\ncomponent unit[2] { fails every 10y no repair }\n"
+	upTime := 20*-math.Expm1(-0.1) - 5*-math.Expm1(-0.2)
+	outages := math.Pow(math.Expm1(-0.1), 2) / upTime
+	for _, service := range []string{
+		"service s { needs 1 of unit }",
+		"service s { needs 1 of unit  deploys 1/y bad 0.00001% detect 1s rollback 1s }",
+	} {
+		for m, want := range map[model.Measure]float64{model.Outages: outages, model.MTBF: 15 * model.Year} {
+			v, _ := Engines{}.Life(t.Context(), load(t, pair+service), "s", nil, SolverOnly, m).Find(m)
+			if !(math.Abs(v.Value/want-1) < 1e-4) {
+				t.Errorf("%s: got %+v, want %g", service, v, want)
+			}
+		}
+	}
+}
+
+// TestMeanLifeLimitsOnlyConstantRates has components that last 10 years on average, and a pair that lasts at most 15.
+func TestMeanLifeLimitsOnlyConstantRates(t *testing.T) {
+	for life, want := range map[string]model.Status{"10y": model.Fail, "weibull(shape 3, mean 10y)": model.Pass} {
+		for _, m := range []string{"mtbf", "mean_up"} {
+			text := "mission 1y\ncomponent unit[2] { fails every " + life + " no repair }\nsystem s = any of unit\nrequire s." + m + " >= 20y"
+			if v := decideOne(t, load(t, text), DecideOptions{}); v.Status != want {
+				t.Errorf("%s\ngot %s with %+v, want %s", text, v.Status, v.Value, want)
+			}
+		}
+	}
+}
