@@ -180,8 +180,6 @@ func TestSimplifiedShapes(t *testing.T) {
 			old: "x 5", exact: "x 4"},
 		{text: rate + silent + "service cell { needs mix(1 web, 1 api) } service s { demand 900 rps runs cell x 2 retry 1 }",
 			old: "mix(1 web, 1 api)", exact: "web, api"},
-		{text: "component db { fails byzantine every 9d detect 1h repair 1m } service cell { needs db hits 10% }\n" +
-			"service s { needs 1 of cell x 2 }", old: "byzantine", exact: "silent"},
 		{text: silent + "service api { runs web x 3 } service s { calls api retry 32 }", old: "32", exact: "31"},
 		{text: silent + "service api { runs web x 3 } service a { needs api retry 1 } service b like a\nstandby g { a, b }\n" +
 			"service s { demand 250 rps needs g }", old: "retry 1", exact: ""},

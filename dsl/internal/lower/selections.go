@@ -123,6 +123,10 @@ func (l *Graph) selectedLoads(clause int, loads, sampled []model.Load) []model.L
 
 // ShareSelections rewrites the clauses of each selection so that they select the same requests.
 func (l *Graph) ShareSelections() {
+	if len(l.selections) == 0 {
+		return
+	}
+	misleads := l.nodesAbove(l.answersWrongly)
 	for _, s := range l.sortedSelections() {
 		for i, clause := range s.clauses {
 			if s.spared == nil && i == 0 {
@@ -131,7 +135,7 @@ func (l *Graph) ShareSelections() {
 			plain := l.sys.Nodes[clause]
 			n := model.NewNode(model.Series, s.clauses[0])
 			if s.spared != nil {
-				n = l.sparingGate(clause, s.spared[clause])
+				n = l.sparingGate(clause, s.spared[clause], misleads[clause])
 			}
 			n.Pos = plain.Pos
 			n.View = &model.View{Of: l.add(plain, plain.Pos)} // diagrams show the clause as it was written
@@ -141,18 +145,19 @@ func (l *Graph) ShareSelections() {
 }
 
 // sparingGate returns the gate for a clause whose choice is made by the node spared. Like the clause, it is degraded
-// unless its dependency and its cache work fully.
-func (l *Graph) sparingGate(clause, spared int) model.Node {
+// unless its dependency and its cache work fully. misleads says whether they can answer wrongly.
+func (l *Graph) sparingGate(clause, spared int, misleads bool) model.Node {
 	plain := l.sys.Nodes[clause]
-	if l.mayAnswerWrongly(clause) {
-		l.noteRejectedTwice(clause, "a wrong answer of this dependency also reaches the requests that do not need it",
-			"Move the clause to the service that chooses between the alternatives.")
-	}
-	if plain.Kind == model.Mix {
+	if plain.Kind == model.Mix && !misleads {
 		return KOfN(1, []int{selected(&plain), spared})
 	}
 	served := model.NewNode(model.Else, spared, selected(&plain))
 	served.Covers = model.Prob{P: 1}
 	allWork := model.NewNode(model.Series, plain.Children...)
+	if misleads { // A wrong answer must not reach the requests that are spared.
+		isNotRight := l.add(model.NewNode(model.Not, l.addFailedIfWrong(l.add(allWork, plain.Pos), plain.Pos)), plain.Pos)
+		isRight := l.add(model.NewNode(model.Not, isNotRight), plain.Pos) // unlike a cache, it is healthy while it is up
+		allWork.Children = append(slices.Clone(plain.Children), isRight)
+	}
 	return KOfN(1, []int{l.add(served, plain.Pos), l.add(allWork, plain.Pos)})
 }

@@ -48,6 +48,58 @@ var ruleCases = []handCase{
 		states: []handState{{want: 1}, {failures: down("db1"), want: 0.52 * 0.52}},
 	},
 	{
+		// eu could reject requests in another state. The database gets those that its bad deploy hits, and their fallback.
+		name: "a capacity does not hide the load of a bad deploy",
+		text: `
+			component db { never fails  capacity 1000 rps }
+			component front { fails every 100d repair 1h }
+			service eu { capacity 700 rps  deploys 5/w bad 5% detect 10m rollback 10m  needs db }
+			service us { needs db }
+			service other { demand 300 rps  needs front else eu }
+			service site { demand 600 rps  needs eu else us }`,
+		states: []handState{{failures: badDeploy("eu"), want: 1000.0 / 1200}, {failures: down("front"), want: 1}},
+	},
+	{
+		// Of 1,000 rps, the deploy hits 200, and the capacity admits 500 of the others. So the database gets 700.
+		name: "the requests that a bad deploy hits use no capacity",
+		text: `
+			component db { never fails  capacity 560 rps }
+			service api { capacity 500 rps  deploys 5/w bad 5% detect 10m rollback 10m hits 20%  needs db }
+			service site { demand 1000 rps  needs api }`,
+		states: []handState{{want: 0.5}, {failures: badDeploy("api"), want: 0.5 * 560 / 700}},
+	},
+	{
+		name: "copies behind a load balancer share a draw",
+		text: `
+			external psp { fails every 10d repair 4h }
+			service cell { needs psp hits 10% }
+			service eu { runs cell x 3 }
+			service us { runs cell x 2 }
+			service site { needs eu or us }`,
+		states: []handState{{failures: down("psp"), want: 0.9}},
+	},
+	{
+		name: "copies in a standby share a draw",
+		text: `
+			external psp { fails every 10d repair 4h }
+			service cell { needs psp hits 10% }
+			standby regions { cell x 2  switch 1m }
+			service spare { needs psp hits 10% }
+			service site { needs regions or spare }`,
+		states: []handState{{failures: down("psp"), want: 0.9}, {failures: down("psp"), active: []int{1}, want: 0.9}},
+	},
+	{
+		// Only one of the two clauses is paired with that of spare.
+		name: "different clauses in a mix stay independent",
+		text: `
+			external psp { fails every 10d repair 4h }
+			service a { needs psp hits 10% }
+			service b { needs psp hits 10% }
+			service spare { needs psp hits 10% }
+			service site { needs mix(50% a, 50% b) or spare }`,
+		states: []handState{{failures: down("psp"), want: 1 - (0.1+0.1*0.1)/2}},
+	},
+	{
 		// Both regions end up full, which takes many rounds.
 		name: "loads are recalculated until they settle",
 		text: `

@@ -26,7 +26,7 @@ func (s *service) serve(t try) outcome {
 // handle does the work for one request. A request that has already failed still goes on to the dependencies, because a
 // service passes on its whole load. There are two exceptions:
 //
-//   - A service with a capacity passes on only the requests that the capacity admits.
+//   - A service with a capacity does not pass on the requests that the capacity rejects.
 //   - A service that is down itself passes on nothing to a capacity that its fallback or retry also uses.
 func (s *service) handle(t try) outcome {
 	t.called = new([]node)
@@ -41,12 +41,8 @@ func (s *service) handle(t try) outcome {
 		result = failed
 	}
 	if t.happens(s, s.deployLoss(&t.state)) {
-		if s.capacity != nil { // the capacity is the most that the service can serve, so this request uses none of it
-			return failed
-		}
-		result = failed
-	}
-	if t.admit(s.capacity) == rejected {
+		result = failed // The capacity is the most that the service can serve, so this request uses none of it.
+	} else if t.admit(s.capacity) == rejected {
 		return max(result, rejected)
 	}
 	if s.replicas != nil {
