@@ -58,6 +58,10 @@ type Traits struct {
 	// Spread is the factor by which each forced failure raises the mean square of a branch's weight. It is at least 1.
 	Spread float64
 
+	// SpareSpread is the factor by which the length of the first repair raises that mean square, or 0 without young spares.
+	// They fail almost only during an unusually long repair. It is also 0 for exponential repairs, which branches prolong.
+	SpareSpread float64
+
 	Rhythm
 }
 
@@ -404,12 +408,13 @@ func (f *finder) groupCuts(n, toFail int, loss float64) (found []int) {
 	group := &cut{Outage: Outage{Node: n, Loss: loss, Failures: toFail}, part: model.None}
 	members, turns := f.withoutTurns(members, toFail)
 	group.layers = f.atLeast(members, toFail)
-	f.addWaits(group.layers, node, members, toFail)
+	spareSpread := f.addWaits(group.layers, node, members, toFail)
 	f.addTurns(group.layers, node, members, turns, toFail)
 	if group.layers.unavailability() == 0 {
 		return found
 	}
 	group.Traits = f.groupTraits(members, toFail)
+	group.SpareSpread = spareSpread
 	group.Failures = f.failuresOf(members, toFail)
 	return append(found, f.add(group))
 }

@@ -55,3 +55,24 @@ func TestFind(t *testing.T) {
 		}
 	}
 }
+
+// TestSpareSpread has a spare that fails within the time a with a probability in proportion to a². At a random moment of
+// a fixed repair, its age a is uniform, so the spread is E(a⁴)/E(a²)² = 9/5. A lognormal repair multiplies that by e^(4σ²).
+func TestSpareSpread(t *testing.T) {
+	for design, want := range map[string]float64{
+		"repair fixed(1h) }\nstandby s { n x 2 cold }":                     1.8,
+		"repair lognormal(mean 1h, sigma 0.8) }\nstandby s { n x 2 cold }": 1.8 * math.Exp(4*0.8*0.8),
+		"repair exponential(mean 1h) }\nstandby s { n x 2 cold }":          0,
+		"repair lognormal(mean 1h, sigma 0.8) }\nstandby s { n x 2 hot }":  0,
+	} {
+		sys := simtest.Load(t, "component n { fails every weibull(shape 2, scale 1000h) "+design)
+		program := &engine.Program{Subsystem: engine.Extract(sys, []int{0})}
+		if err := program.Build(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		const slack = 1.3 // The grid of a curve is coarse.
+		if got := Find(program, 0)[0][0].SpareSpread; got < want/slack || got > want*slack {
+			t.Errorf("%s\ngot %g, want %g", design, got, want)
+		}
+	}
+}

@@ -14,6 +14,10 @@ import (
 // with known false passes, and is not derived.
 const overlapMargin = 1.5
 
+// harmlessSpareSpread is the overlap.Traits.SpareSpread up to which the variance of the runs can be trusted. It was
+// measured: intervals were too low at about 14. TestYoungSparesGetHonestIntervals has standbys on both sides of it.
+const harmlessSpareSpread = 5
+
 // A Coverage says how much a simulation has looked at.
 type Coverage struct {
 	Seconds    float64 // simulated in all
@@ -128,13 +132,17 @@ func (p *Plan) secondsCovered(o *overlap.Outage, l overlap.Layer, c *Coverage) (
 		ripe = o.Ripe
 	}
 	const oftenRipe = 0.2 // guessed
-	if l.Failures < overlap.Deep && bias == 1 && ripe >= oftenRipe {
+	needsLongRepair := l.IsIrregular && o.SpareSpread > harmlessSpareSpread
+	if l.Failures < overlap.Deep && bias == 1 && ripe >= oftenRipe && !needsLongRepair {
 		return seconds, false
 	}
 	if rate := l.Rate(); rate > 0 {
 		reaching := c.Branches * ripe * shareReaching(l.Failures, min(1, o.Rate/p.failureRate), bias)
 		if l.Failures >= overlap.Deep { // So many uneven weights hide their own variance.
 			reaching /= math.Pow(o.Spread, float64(l.Failures-1))
+		}
+		if needsLongRepair {
+			reaching /= o.SpareSpread
 		}
 		seconds = max(seconds, reaching/rate)
 	}
