@@ -181,3 +181,21 @@ func TestClustersOfTerraform(t *testing.T) {
 		}
 	}
 }
+
+// TestDeclaredMembersStay checks that only placeholders are joined, and no resource that the Terraform files declare.
+func TestDeclaredMembersStay(t *testing.T) {
+	for _, declared := range []topology.Part{
+		{Name: "own", Kind: topology.Workload, Instance: "vm", Instances: 1, Zones: 1},
+		{Name: "own", Kind: topology.Hosted, Figure: "aws.dynamodb"},
+	} {
+		cloud := &topology.Cloud{
+			Parts: []topology.Part{
+				{Name: "web", Kind: topology.Workload, Instance: "vm", Instances: 1, Zones: 1, Calls: []topology.Call{{To: "m0"}, {To: "own"}}},
+				{Name: "m0", Kind: topology.Hosted},
+				declared,
+			},
+			HostLists: topology.HostLists{"m0": {"m0", "own"}},
+		}
+		checkModel(t, draft.NewCloud(cloud), nil, []string{"needs m0, own }"})
+	}
+}
