@@ -187,7 +187,10 @@ func (doc *Model) ReadAllRecords(t *topology.Topology) {
 	kinds := []topology.Platform{topology.Kubernetes, topology.Compose, topology.Unknown, topology.Catalogue}
 	for _, kind := range kinds {
 		records := ReadRecords(doc.File.Comments, kind)
-		isMatch := func(r *Record) bool { return r.matches(names, sameTitle) }
+		isMatch := func(r *Record) bool { return r.matches(names, false) }
+		if !slices.ContainsFunc(records, isMatch) { // The title does not tell the records of one model apart.
+			isMatch = func(r *Record) bool { return r.matches(names, sameTitle) }
+		}
 		if !slices.ContainsFunc(records, isMatch) {
 			isMatch = func(r *Record) bool { return doc.hasSameApplications(r, t) }
 		}
