@@ -66,7 +66,9 @@ func TestEveryNewQuestionIsCounted(t *testing.T) {
 
 // TestFigureKeepsItsFacts checks that the text for a catalog entry has all that the entry says about its value.
 func TestFigureKeepsItsFacts(t *testing.T) {
-	f := &figures.Figure{Key: "my.disk", What: "Lifetime", Value: "9y", Grade: figures.Measured, Year: "2020", Source: "Logbook", Note: "Rough."}
+	f := &figures.Figure{
+		Key: "my.disk", What: "Lifetime", Value: "9y", Grade: figures.Measured, Year: "2020", Source: "Logbook", Note: "Rough.",
+	}
 	text, problem := draft.Figure(f)
 	for _, fact := range []string{f.Key, f.What, f.Value, "Measured", f.Year, f.Source, f.Note} {
 		if !bytes.Contains(text, []byte(fact)) {

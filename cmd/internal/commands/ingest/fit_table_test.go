@@ -57,7 +57,8 @@ func TestFlagsChooseTheKindOfTable(t *testing.T) {
 	if output, messages, _ := fitText(table, "--column", "start=seen", "--column", "minutes=used"); !strings.Contains(output, "incidents") {
 		t.Errorf("a start gives %s", messages)
 	}
-	if _, _, err := fitText(table, "--column", "start=seen", "--column", "installed=seen"); !strings.Contains(fmt.Sprint(err), "is for a life table") {
+	_, _, err := fitText(table, "--column", "start=seen", "--column", "installed=seen")
+	if !strings.Contains(fmt.Sprint(err), "is for a life table") {
 		t.Errorf("both give %v", err)
 	}
 }
