@@ -43,7 +43,10 @@ func RaceAt(laws []Law, t float64) (survive float64, win []float64) {
 		}
 		return survive, win
 	}
-	breaks := allBreaks(laws)
+	var breaks []float64
+	if len(laws) > 1 { // A single clock needs no integral.
+		breaks = allBreaks(laws)
+	}
 	for i := range laws {
 		win = append(win, winBy(laws, i, t, breaks))
 	}
