@@ -103,6 +103,8 @@ type Fit struct {
 	// DividesOutages says that some outage of Options.Together counts as more than one, because a part of it is also an
 	// outage of another service.
 	DividesOutages bool
+
+	coinciding map[identity]int // numbers the sets of several incidents that cover nearly the same time, from 1
 }
 
 // Errors that Fit returns when the options do not match the incidents.

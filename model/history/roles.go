@@ -25,11 +25,11 @@ type columnSet []table.Column
 // columnSet returns the columns of an incident table, with the user's choices. A chosen length replaces the ends and
 // lengths that would be found by their names, because those could take precedence.
 func (as Reading) columnSet() columnSet {
-	hasLength := slices.ContainsFunc(lengthColumns, func(role string) bool { return role != "end" && as.Columns[role] != "" })
+	choseLength := slices.ContainsFunc(lengthColumns, func(role string) bool { return role != "end" && as.Columns[role] != "" })
 	var set columnSet
 	for _, c := range columns {
 		name, isChosen := as.Columns[c.Name]
-		isReplaced := hasLength && (c.Name == "updated" || slices.Contains(lengthColumns, c.Name))
+		isReplaced := choseLength && (c.Name == "updated" || slices.Contains(lengthColumns, c.Name))
 		c.Chosen = name
 		c.Ignored = name == "" && (isChosen || isReplaced)
 		set = append(set, c)
@@ -112,26 +112,39 @@ func (s columnSet) askingForRoles() columnSet {
 	return s
 }
 
+// otherEnds follows the advice to choose an end.
+const otherEnds = "For a length, write `duration`, `seconds`, `minutes` or `hours` in place of `end`, " +
+	"and for up or down, `status`."
+
 // askForRoles returns the help for a table that lacks a column, given any of its rows. It names all missing roles.
 func askForRoles(row *table.Row) string {
-	has := func(role string) bool { return row.Header(role) != "" }
 	var help []string
-	if !has("start") {
+	if row.Header("start") == "" {
 		help = append(help, "Choose the start with `--column start=NAME`.")
 	}
-	if !slices.ContainsFunc(lengthColumns, has) {
-		help = append(help, "Choose the end with `--column end=NAME`. "+
-			"For a length, write `duration`, `seconds`, `minutes` or `hours` in place of `end`, and for up or down, `status`.")
+	if !hasLength(row) {
+		help = append(help, "Choose the end with `--column end=NAME`.", otherEnds)
 	}
 	surveys, rows := surveyColumns(row)
+	help = append(help, optionalRoles(row, surveys)...)
+	return strings.Join(append(help, listColumns(surveys, rows)), " ")
+}
+
+// hasLength reports whether the table of a row has one of the lengthColumns.
+func hasLength(row *table.Row) bool {
+	return slices.ContainsFunc(lengthColumns, func(role string) bool { return row.Header(role) != "" })
+}
+
+// optionalRoles returns a sentence for each further role that the table of a row may need.
+func optionalRoles(row *table.Row, surveys []columnSurvey) (help []string) {
 	if slices.ContainsFunc(surveys, func(s columnSurvey) bool { return timeOnly().MatchString(s.sample) }) {
 		help = append(help, "If the start and the end are times of day, "+
 			"add their dates with `--column day=NAME` and `--column 'end day=NAME'`.")
 	}
-	if !has("component") {
+	if row.Header("component") == "" {
 		help = append(help, "If a column says what failed, add `--column component=NAME`.")
 	}
-	return strings.Join(append(help, listColumns(surveys, rows)), " ")
+	return help
 }
 
 // A columnSurvey describes the values in a column.

@@ -96,7 +96,9 @@ func (h *History) fitShared(f *Fit, failures map[string][]outage, o *Options) {
 		slack /= time.Duration(max(len(candidates), 1) * againstChance)
 	}
 	byMembers := map[string][]Incident{}
-	for _, e := range withoutOverlaps(eventsOf(findCoinciding(candidates, slack), o.Together)) {
+	sets := findCoinciding(candidates, slack)
+	f.coinciding = numberSets(sets)
+	for _, e := range withoutOverlaps(eventsOf(sets, o.Together)) {
 		if key := strings.Join(e.members, nameSeparator); len(e.members) > 1 {
 			byMembers[key] = append(byMembers[key], e.Incident)
 		} else {
@@ -197,6 +199,31 @@ func findCoinciding(list []Incident, slack time.Duration) [][]Incident {
 		sets = append(sets, together)
 	}
 	return sets
+}
+
+// numberSets returns Fit.coinciding.
+func numberSets(sets [][]Incident) map[identity]int {
+	numbers := map[identity]int{}
+	for k, set := range sets {
+		for _, i := range set {
+			if len(set) > 1 {
+				numbers[i.identity()] = k + 1
+			}
+		}
+	}
+	return numbers
+}
+
+// Coincides reports whether the incidents of an overlap cover nearly the same time. They are then a shared failure
+// without Options.Together.
+func (f *Fit) Coincides(o Overlap) bool {
+	set := f.coinciding[o.Incidents[0].identity()]
+	return set > 0 && !slices.ContainsFunc(o.Incidents, func(i Incident) bool { return f.coinciding[i.identity()] != set })
+}
+
+// Shares reports whether some of f.Groups has all components of an overlap.
+func (f *Fit) Shares(o Overlap) bool {
+	return slices.ContainsFunc(f.Groups, func(g Group) bool { return includes(g.Members, o.components()) })
 }
 
 // eventsOf returns the events of the sets of coinciding incidents, and one for each overlap between different sets. An
