@@ -24,6 +24,8 @@ type Redundant struct {
 	MayBeLess      bool    // some requests avoid a dependency, or ride out its outages
 	Overlaps       []history.Overlap
 	IsMissed       bool // for the caller: a model has too little of the downtime, and chance does not explain that
+	MayBeChance    bool // for the caller: IsMissed, but chance explains that among all Groups
+	Groups         int  // the different sets of redundant components in the model, with or without overlaps
 
 	log     *memberLog
 	target  int     // an index of System.Targets
@@ -47,6 +49,7 @@ type memberLog struct {
 	period  float64
 	members [][]member        // of each of fit.Components; nil if its rows do not say what in the model failed
 	known   map[string][]bool // the results of failedTargets
+	groups  map[string]bool   // the sets of components that are redundant in some service
 }
 
 // RedundantServices returns the services of sys that were down because some of the incidents of a fit overlapped. inModel
@@ -55,6 +58,7 @@ func RedundantServices(
 	sys *model.System, incidents []history.Incident, fit *history.Fit, inModel map[string]string,
 ) (services []*Redundant) {
 	l := &memberLog{sys: sys, fit: fit, period: fit.To.Sub(fit.From).Seconds(), known: map[string][]bool{}}
+	l.groups = map[string]bool{}
 	d := newDirectory(sys)
 	index := map[string]int{}
 	for k, c := range fit.Components {
@@ -80,6 +84,9 @@ func RedundantServices(
 			services = append(services, s)
 		}
 	}
+	for _, s := range services {
+		s.Groups = len(l.groups)
+	}
 	return services
 }
 
@@ -96,6 +103,7 @@ func (l *memberLog) derive(target int, spans [][]span) *Redundant {
 	r := &Redundant{Name: t.Name, log: l, target: target, isVital: make([]bool, len(spans))}
 	used := usedBy(l.sys, []int{t.Node})
 	spares := 0
+	var group []byte
 	for k, members := range l.members {
 		if !slices.ContainsFunc(members, func(m member) bool { return !used.spares(m) }) {
 			continue
@@ -104,11 +112,13 @@ func (l *memberLog) derive(target int, spans [][]span) *Redundant {
 		r.isVital[k] = l.failedTargets([]span{{component: k}})[target]
 		if !r.isVital[k] {
 			spares += len(members)
+			group = binary.AppendUvarint(group, uint64(k))
 		}
 	}
 	if spares < 2 {
 		return nil
 	}
+	l.groups[string(group)] = true
 	var total float64
 	total, r.joint = r.lostTime(r.spans, r.addOverlap)
 	if r.joint == 0 {
@@ -215,43 +225,61 @@ func (r *Redundant) addOverlap(down []span, piece span) {
 	r.Overlaps = append(r.Overlaps, o)
 }
 
+// These settings of the test for chance are chosen, not derived.
+const (
+	chanceTrials = 199
+	chanceLevel  = 0.02 // the share of independent groups that may get shared failures
+)
+
 // ChanceExplains reports whether independent members could have had so much more downtime than a model gives the service.
-//
-// It moves the incidents of each component by a random time, around the ends of the period. That keeps their lengths and
-// bursts, so the test assumes no distribution. The incidents of an array move one by one.
 func (r *Redundant) ChanceExplains(ctx context.Context, modeled float64) bool {
-	const (
-		trials = 199
-		level  = 0.02 // the share of independent groups that may get shared failures; chosen, not derived
-	)
-	period := r.log.period
+	return r.chance(ctx, modeled, chanceTrials) > chanceLevel
+}
+
+// ChanceExplainsAmongGroups is like ChanceExplains, for that much downtime in any of r.Groups such services. It uses
+// Bonferroni's correction. In a very long log, it lacks the trials to rule out chance.
+func (r *Redundant) ChanceExplainsAmongGroups(ctx context.Context, modeled float64) bool {
+	const maxMoves = 2_000_000 // of a span; they take about a second
+	trials := max(chanceTrials, min(chanceTrials*r.Groups, maxMoves/len(r.spans)))
+	return r.Groups > 1 && r.chance(ctx, modeled, trials)*float64(r.Groups) > chanceLevel
+}
+
+// chance estimates the probability that independent members have so much more downtime than a model gives the service.
+func (r *Redundant) chance(ctx context.Context, modeled float64, trials int) float64 {
 	random := rand.New(rand.NewPCG(1, 1))
 	var joint []float64
 	mean := 0.0
 	for k := 0; k < trials && ctx.Err() == nil; k++ {
-		shifts := make([]float64, len(r.isVital))
-		for c := range shifts {
-			shifts[c] = random.Float64() * period
-		}
-		var moved []span
-		for _, s := range r.spans {
-			shift := shifts[s.component]
-			if len(r.log.members[s.component]) > 1 {
-				shift = random.Float64() * period
-			}
-			length := s.end - s.start
-			s.start = math.Mod(s.start+shift, period)
-			s.end = min(s.start+length, period)
-			moved = append(moved, s)
-			if rest := s.start + length - period; rest > 0 {
-				moved = append(moved, span{end: rest, share: s.share, component: s.component})
-			}
-		}
-		_, lost := r.lostTime(moved, nil)
+		_, lost := r.lostTime(r.movedSpans(random), nil)
 		joint = append(joint, lost)
-		mean += lost / trials
+		mean += lost / float64(trials)
 	}
-	needed := min(r.joint, mean+(r.Unavailability-modeled)*period)
+	needed := min(r.joint, mean+(r.Unavailability-modeled)*r.log.period)
 	asMuch := len(slices.DeleteFunc(joint, func(lost float64) bool { return lost < needed*(1-1e-9) }))
-	return float64(1+asMuch)/(1+trials) > level
+	return float64(1+asMuch) / float64(1+trials)
+}
+
+// movedSpans moves the incidents of each component by a random time, around the ends of the period. That keeps their
+// lengths and bursts, so the test assumes no distribution. The incidents of an array move one by one.
+func (r *Redundant) movedSpans(random *rand.Rand) []span {
+	period := r.log.period
+	shifts := make([]float64, len(r.isVital))
+	for c := range shifts {
+		shifts[c] = random.Float64() * period
+	}
+	var moved []span
+	for _, s := range r.spans {
+		shift := shifts[s.component]
+		if len(r.log.members[s.component]) > 1 {
+			shift = random.Float64() * period
+		}
+		length := s.end - s.start
+		s.start = math.Mod(s.start+shift, period)
+		s.end = min(s.start+length, period)
+		moved = append(moved, s)
+		if rest := s.start + length - period; rest > 0 {
+			moved = append(moved, span{end: rest, share: s.share, component: s.component})
+		}
+	}
+	return moved
 }

@@ -211,3 +211,41 @@ func TestOutageStaysWhole(t *testing.T) {
 		}
 	}
 }
+
+// TestChanceAmongGroups checks that one overlap, whose chance is 0.5% in one pair, may be chance among 20 pairs. Two short
+// ones are not.
+func TestChanceAmongGroups(t *testing.T) {
+	const once = "a0,1000,5000\nb0,2500,6500\n" // as much overlap needs a shift within ± 1500 s
+	const period = 600_000
+	for _, c := range []struct {
+		pairs int
+		rows  string
+		want  bool
+	}{
+		{pairs: 1, rows: once, want: false},
+		{pairs: 20, rows: once, want: true},
+		{pairs: 20, rows: "a0,1000,1100\nb0,1040,1140\na0,301000,301100\nb0,301040,301140\n", want: false},
+	} {
+		text, rows := "", "component,start,end\n"+c.rows
+		inModel := map[string]string{}
+		for i := range c.pairs {
+			a, b := fmt.Sprint("a", i), fmt.Sprint("b", i)
+			text += fmt.Sprintf("component %s, %s { fails every 1y repair 1h }\nservice s%d { needs %[1]s or %[2]s }\n", a, b, i)
+			text += fmt.Sprintf("service caller%d { needs s%[1]d }\n", i)
+			rows += a + ",,\n" + b + ",,\n"
+			inModel[a] = a
+			inModel[b] = b
+		}
+		sys, _ := load(t, text)
+		log, problems := history.Read("log.csv", []byte(rows), history.Reading{Dates: history.Seconds})
+		if log == nil {
+			t.Fatal(problems)
+		}
+		o := history.Options{From: history.Origin, To: history.Origin.Add(period * time.Second)}
+		fit, _ := log.Fit(o)
+		s := RedundantServices(sys, log.Timed(fit, o), fit, inModel)[0]
+		if s.Groups != c.pairs || s.ChanceExplains(t.Context(), 0) || s.ChanceExplainsAmongGroups(t.Context(), 0) != c.want {
+			t.Errorf("%d pairs are %d groups, and chance explains %v, in\n%s", c.pairs, s.Groups, !c.want, c.rows)
+		}
+	}
+}
