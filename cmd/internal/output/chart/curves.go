@@ -32,6 +32,8 @@ type Line struct {
 	Unmet     []Point // the points at which another measure or service misses a requirement
 	Undecided []Point // the points without a miss that have an open verdict
 	Cheapest  []Point // the cheapest point without a miss, if it is on this line
+
+	Observed *Observed // the data to which the line was fitted, or nil
 }
 
 // A Point is one point of a line. If Low < High, they are the bounds of an interval around Y.
@@ -73,6 +75,7 @@ func (g *Curves) legend(t *Theme, width vg.Length) []Key {
 			list = append(list, Key{Name: l.Name, Color: ink, Dashes: dashes})
 		}
 	}
+	list = append(list, g.observedKeys(t)...)
 	if g.hasMisses() {
 		list = append(list, missedKey(t))
 	}
@@ -165,6 +168,11 @@ func (g *Curves) dataSpans() (x, y span) {
 			x.include(&g.X, p.X)
 			y.include(&g.Y, p.Y)
 			y.includeInterval(&g.Y, p.Low, p.High)
+		}
+		if l.Observed != nil {
+			for _, p := range l.Observed.Steps {
+				y.include(&g.Y, p.Y)
+			}
 		}
 	}
 	return x, y
@@ -260,8 +268,14 @@ func (p *curvePlot) drawLines(t *Theme) {
 	for i := range p.chart.Lines {
 		p.drawBand(t, i)
 	}
-	for i := range p.chart.Lines {
-		p.drawLine(t, i)
+	for i, l := range p.chart.Lines {
+		ink, dashes := p.chart.style(t, i)
+		style := draw.LineStyle{Color: ink, Width: lineWidth, Dashes: dashes}
+		if l.Observed != nil {
+			p.drawFitted(t, l, style)
+		} else {
+			p.drawLine(l.Points, style)
+		}
 	}
 }
 
@@ -342,10 +356,10 @@ func (p *curvePlot) drawDots(t *Theme, i int) {
 	}
 }
 
-// drawLine draws line i, leaving gaps at values that the axes cannot show.
-func (p *curvePlot) drawLine(t *Theme, i int) {
-	ink, dashes := p.chart.style(t, i)
-	all := p.chart.Lines[i].Points
+const lineWidth = 2.25
+
+// drawLine joins points, leaving gaps at values that the axes cannot show.
+func (p *curvePlot) drawLine(all []Point, style draw.LineStyle) {
 	showable := func(v Point) bool {
 		_, ok := p.point(v.X, v.Y)
 		return ok
@@ -356,6 +370,6 @@ func (p *curvePlot) drawLine(t *Theme, i int) {
 			at, _ := p.point(v.X, v.Y)
 			line = append(line, at)
 		}
-		p.StrokeLines(draw.LineStyle{Color: ink, Width: 2.25, Dashes: dashes}, p.ClipLinesXY(line)...)
+		p.StrokeLines(style, p.ClipLinesXY(line)...)
 	}
 }
