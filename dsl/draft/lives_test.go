@@ -141,3 +141,40 @@ func TestChangingModes(t *testing.T) {
 		}
 	}
 }
+
+// TestEarlyFailuresComment checks that an update adds, keeps, replaces and removes the comment, and only that of its life.
+func TestEarlyFailuresComment(t *testing.T) {
+	const (
+		day   = 86400
+		other = "# [early-failures: fan-shape 9d] Keep this.\n"
+	)
+	life := draft.Life{Name: "disk", Unit: "d", Oldest: 200 * day, Modes: []draft.LifeMode{{
+		Shape:  history.Estimate{Value: 0.6, Low: 0.4, High: 0.8},
+		Base:   history.Estimate{Value: 9e5 * day, Low: 7e5 * day, High: 12e5 * day},
+		Factor: 5,
+	}}}
+	text := []byte(other + "param disk-fails = 2y\ncomponent hdd { fails every disk-fails }\n")
+	for _, c := range []struct {
+		days    float64
+		want    string
+		changes bool
+	}{
+		{days: 5000, want: "# [early-failures: disk-shape 200d] For older units, the constant rate `fails every 5000d`", changes: true},
+		{days: 5000, want: "`fails every 5000d`"},
+		{days: 6000, want: "`fails every 6000d`", changes: true},
+		{changes: true},
+	} {
+		life.SaferEvery = c.days * day
+		var changes []string
+		text, changes, _ = draft.WithLives(text, []draft.Life{life})
+		fresh := string(draft.Lives([]draft.Life{life}))
+		for _, got := range []string{string(text), fresh} {
+			if !strings.Contains(got, c.want) || strings.Count(got, "[early-failures: disk") != min(len(c.want), 1) {
+				t.Errorf("%g days: got\n%s", c.days, got)
+			}
+		}
+		if (changes != nil) != c.changes || !strings.Contains(string(text), other) || !draft.IsFitOutput([]byte(fresh), nil) {
+			t.Errorf("%g days: got %q and\n%s", c.days, changes, text)
+		}
+	}
+}

@@ -44,9 +44,10 @@ func fitTable(p *cli.Program, c *cobra.Command, file string, f *fitFlags) error 
 		return fitLives(p, c, units, f)
 	case units.HasLifeStates() || incidents != nil && incidents.MayBeLives() && units.HasAgesAndStates():
 		return p.RejectFiles([]string{file}, units.Ambiguity())
-	case incidents == nil:
-		i := slices.IndexFunc(diagnostics, func(d model.Diagnostic) bool { return d.Severity == model.Error })
-		diagnostics[i].Help = strings.TrimSpace(diagnostics[i].Help + " " + units.Hint())
+	case units.Hint() != "" && incidents == nil:
+		d := firstError(diagnostics)
+		d.Help = strings.TrimSpace(d.Help + " " + units.Hint())
+		return p.RejectFiles([]string{file}, diagnostics...)
 	case units.Hint() != "" && !canFit(incidents):
 		problems, _ := incidents.Review(history.Options{})
 		problems[0].Help += " " + units.Hint()
@@ -56,10 +57,19 @@ func fitTable(p *cli.Program, c *cobra.Command, file string, f *fitFlags) error 
 		return rejectJSON(p, file, diagnostics[0])
 	}
 	if incidents == nil {
+		if u := history.FindUnplaced(text, reading); u != nil && ofIncidents == "" {
+			d := firstError(diagnostics)
+			d.Summary, d.Help = lives.Unplaced(file, u, units)
+		}
 		return p.RejectFiles([]string{file}, diagnostics...)
 	}
 	p.ShowDiagnostics(diagnostics, model.Note)
 	return fitIncidents(p, file, incidents, f)
+}
+
+// firstError returns the first error among diagnostics, which must have one.
+func firstError(diagnostics []model.Diagnostic) *model.Diagnostic {
+	return &diagnostics[slices.IndexFunc(diagnostics, func(d model.Diagnostic) bool { return d.Severity == model.Error })]
 }
 
 // canFit reports whether some incidents were read, and have what a fit needs.

@@ -20,6 +20,12 @@ func Roles() []string {
 		[]string{"failed", "running", "status", "count", "entry", "installed", "removed", "id", "component", "mode"})
 }
 
+// looseCountNames usually count the units in a row, but can also count something that happened to one unit.
+var looseCountNames = []string{
+	"counts", "unit count", "event count", "number of events", "number of items", "no of units", "no of events",
+	"num units", "num events", "n units", "n events", "quantities",
+}
+
 // otherColumns lists the columns apart from the ages. The first name that a table has is used.
 var otherColumns = []table.Column{
 	{Name: "failed", Others: []string{
@@ -30,9 +36,9 @@ var otherColumns = []table.Column{
 	{Name: "status", Others: []string{
 		"state", "state F or S", "result", "outcome", "reason", "censor", "censoring", "censoring indicator", "c",
 	}},
-	{Name: "count", Others: []string{
-		"qty", "quantity", "frequency", "freq", "number in state", "number of units", "units", "n",
-	}},
+	{Name: "count", Others: slices.Concat(
+		[]string{"qty", "quantity", "frequency", "freq", "number in state", "number of units", "units", "n"}, looseCountNames,
+	)},
 	{Name: "entry", Matches: isEntry},
 	{Name: "installed", Others: []string{
 		"install date", "installation date", "installed on", "installed at", "date installed", "commissioned", "first seen",
@@ -88,6 +94,23 @@ func listsFailures(words []string) bool {
 // isLife reports whether a column certainly has ages, and not the lengths of outages.
 func isLife(words []string) bool {
 	return hasAny(words, "age", "life", "lifetime") || hasAny(words, usageWords...) || listsFailures(words)
+}
+
+// isOutageLength reports whether a name such as "time to restore" gives the lengths of outages. "Hours between outages"
+// and "time to outage" do not.
+func isOutageLength(words []string) bool {
+	if isLife(words) || hasAny(words, "between", "before", "since", "until", "uptime") {
+		return false
+	}
+	return hasAny(words, "restore", "restoration", "recover", "recovery", "resolve", "resolution", "mitigate", "fix", "ttr") ||
+		hasAny(words, "outage", "incident", "down", "alert", "unavailable", "offline") && !hasAny(words, "to", "at")
+}
+
+// isAboutIncidents reports whether a name is usual in a table of incidents, and rare in a life table.
+func isAboutIncidents(name string) bool {
+	words := table.Words(name)
+	return hasAny(words, "incident", "outage", "alert", "monitor") || slices.Equal(words, []string{"service"}) ||
+		slices.Equal(words, []string{"service", "name"})
 }
 
 // isAge reports whether a column may have the ages.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -75,14 +74,13 @@ func (t *Table) Read(o Options) (*Records, []model.Diagnostic) {
 		t.errorf(model.Pos{File: t.File}, "Add a row for each unit.", "The table has no rows.")
 	}
 	if c := t.intervalColumn(); c != nil && !t.Failed {
-		t.errorf(model.Pos{File: t.File},
-			"If the intervals are short, give each failure the middle of its interval as its age, and delete that column.",
-			"nines needs the age at which each unit failed, but %s shows that only an interval is known.", c.name)
+		t.refuseInterval(model.Pos{File: t.File}, c.name, "delete that column")
 	}
 	if t.Failed {
 		return nil, t.Diagnostics
 	}
 	t.chooseEnds()
+	t.dropDoubtfulCount()
 	t.readNumbers()
 	if t.Failed {
 		return nil, t.Diagnostics
@@ -134,7 +132,14 @@ func (t *Table) Read(o Options) (*Records, []model.Diagnostic) {
 	if t.Failed {
 		return nil, t.Diagnostics
 	}
+	t.checkDropped(r)
 	return r, t.Diagnostics
+}
+
+// refuseInterval reports that a name or a cell shows a failure whose age is unknown. action removes that sign.
+func (t *Table) refuseInterval(at model.Pos, sign, action string) {
+	t.errorf(at, "If the intervals are short, give each failure the middle of its interval as its age, and "+action+".",
+		"nines needs the age at which each unit failed, but %s shows that only an interval is known.", sign)
 }
 
 // readNumbers sets the amounts of the columns with ages or counts. Any of them can show the table's decimal mark.
@@ -159,31 +164,6 @@ func (t *Table) readNumbers() {
 	for k, c := range columns {
 		c.amounts = amounts[k]
 	}
-}
-
-// readCount returns a function that gives the number of units in a row. A column `n` with consecutive numbers may
-// number the rows. That is certain only if it comes first and counts up from 0 or 1.
-func (t *Table) readCount() func(row int) float64 {
-	one := func(int) float64 { return 1 }
-	c := t.columns["count"]
-	if c == nil {
-		return one
-	}
-	counts := t.countsIn(c, math.NaN())
-	if counts == nil {
-		return nil
-	}
-	isEachOnce := len(counts) > 1 && len(counts) == len(c.rows)
-	isConsecutive := isEachOnce && slices.Max(counts)-slices.Min(counts)+1 == float64(len(counts))
-	if isConsecutive && slices.Equal(c.words, []string{"n"}) && !t.isChosen(c) {
-		if c.index > 0 || counts[0] > 1 || !slices.IsSorted(counts) {
-			t.errorf(c.values[0].At, "Add "+t.flag("count", c)+" if it counts units, or else `--column count=`.",
-				"%s could count the units or number the rows.", c.name)
-		}
-		return one
-	}
-	c.isUsed = true
-	return func(row int) float64 { return counts[c.rows[row]] }
 }
 
 // readComponents adds the empty samples to r, and returns a function that gives the index of a row's sample. It returns

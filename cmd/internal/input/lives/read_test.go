@@ -3,6 +3,7 @@ package lives
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -93,6 +94,11 @@ func TestRead(t *testing.T) {
 		{"months,state|12,F", nil, "t 0-8760 1/0"},
 		{"hours,mode|1,Seal|2,|3,seal|4,running", nil, "t 0-1 1/0 Seal, t 0-2 0/1, t 0-3 1/0 Seal, t 0-4 0/1"},
 		{"model,hours,state,count|A,1,F,1|b,2,F,1|a,3,S,9", nil, "A 0-1 1/0, A 0-3 0/9, b 0-2 1/0"},
+		{"hours,state,mode|1,failed,end of life|2,running,", nil, "t 0-1 1/0 end of life, t 0-2 0/1"},
+		{"model,hours,status|Type H,1,failed|Type H,2,running", nil, "Type H 0-1 1/0, Type H 0-2 0/1"},
+		{"installed,removed,reason,note|2025-01-01,2025-01-02,failed,old age", nil, "t 0-24 1/0"},
+		{"Unit,hours|hours,failed|1,1", nil, "t 0-1 1/0"},
+		{"hours,failed,reason|1,1,left", nil, "t 0-1 1/0"},
 		{"hours,state|0,F|8,S", nil, "t 0-4 1/0"},
 		{"hours to failure|5|7", nil, "t 0-5 1/0, t 0-7 1/0"},
 		{"hours|5", []string{"failed="}, "t 0-5 1/0"},
@@ -171,6 +177,10 @@ func TestRead(t *testing.T) {
 		{"entry,hours,state|6,5,F", nil, "first observed at the age `6`"},
 		{"id,days,event|a,1,1|a,2,0", nil, "`--column id=`"},
 		{"left,right|1,2", nil, "only an interval"},
+		{"hours,event|1,Right|2,Left", nil, "line 3: nines needs the age at which each unit failed, but `Left` under `event`"},
+		{"hours,failed,censoring|1,1,exact|2,1,left-censored", nil, "only an interval"},
+		{"hours,reason|1,interval", []string{"count="}, "only an interval"},
+		{"qty,hours,failures|77,1000,2", nil, "count the other units in a column `running`"},
 		{"installed,removed,state|2025-01-02,2025-01-01,F", nil, "removed before it was installed"},
 		{"installed,removed,state|2025-01-02,,F", nil, "no date for that"},
 		{"installed,removed|2025-01-02,2025-02-01", nil, "If every removed unit has failed"},
@@ -217,6 +227,12 @@ func FuzzRead(f *testing.F) {
 		fits, _ := Estimate(records)
 		for _, fit := range fits {
 			all = append(all, fit.Life)
+		}
+		for i := range fits {
+			steps := fits[i].Steps(&records.Samples[i])
+			if slices.ContainsFunc(steps, func(s Step) bool { return s.Failed < 0 || s.Failed > 1+1e-9 }) {
+				t.Errorf("the steps are %v", steps)
+			}
 		}
 		if _, errors := dsl.Format("", draft.Lives(all)); errors != nil {
 			t.Error(errors)

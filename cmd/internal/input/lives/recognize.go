@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"nines/cmd/internal/words/lists"
 	"nines/model"
@@ -19,7 +20,7 @@ import (
 func (t *Table) Resembles() bool {
 	age, entry := t.columns["age"], t.columns["entry"]
 	switch {
-	case t.lines == nil || entry != nil && t.isDated(entry.index):
+	case t.lines == nil || entry != nil && t.isDated(entry.index) || t.outageSign() != "":
 		return false
 	case t.columns["installed"] != nil:
 		return true
@@ -41,6 +42,40 @@ func (t *Table) Resembles() bool {
 	}
 	return states["0"] || states["1"] || states["f"] || states["failed"] || t.columns["id"] != nil ||
 		t.columns["count"] != nil || t.columns["mode"] != nil || len(t.header) == 1 || len(t.header) == 2 && len(states) > 0
+}
+
+// outageSign returns the quoted name of a column which suggests that the times are the lengths of outages, or "".
+//
+// A name such as `service` is only a weak sign. It counts if the times could be those of anything, and no unit still runs.
+func (t *Table) outageSign() string {
+	age, installed := t.columns["age"], t.columns["installed"]
+	var isVague bool
+	switch {
+	case installed != nil:
+		isVague = hasAny(installed.words, "seen")
+	case age == nil || len(t.mayBeAge) > 1 || isLife(age.words):
+		return ""
+	case isOutageLength(age.words):
+		return age.name
+	default:
+		size := unitIn(age.words).size
+		isVague = hasAny(age.words, "duration") || 0 < size && size < unitNamed("h").size
+	}
+	i := slices.IndexFunc(t.header, isAboutIncidents)
+	if i < 0 || !isVague || t.hasSurvivors() {
+		return ""
+	}
+	return quote(t.header[i])
+}
+
+// hasSurvivors reports whether the states seem to say of some unit that it has not failed.
+func (t *Table) hasSurvivors() bool {
+	isSurvivor := func(v history.Cell) bool {
+		truth, isTruth := truthOf(v.Text)
+		return v.Text == "" || isTruth && !truth || stateNamed[wordOf(v.Text)] == running
+	}
+	c := t.columns["failed"]
+	return t.columns["running"] != nil || t.hasRunningWords() || c != nil && slices.ContainsFunc(c.values, isSurvivor)
 }
 
 // IsEmpty reports whether the table has the header of a life table, but no rows.
@@ -106,7 +141,20 @@ func (t *Table) HasLifeStates() bool {
 	c := t.columns["running"]
 	isCensored := c != nil && slices.Contains(c.words, "censored")
 	hasTimes := t.columns["age"] != nil || t.columns["entry"] != nil && t.columns["end"] != nil
-	return hasTimes && (isCensored || states["f"] && (states["s"] || states["c"]))
+	return hasTimes && (isCensored || states["f"] && (states["s"] || states["c"]) && !t.hasOtherCodes())
+}
+
+// hasOtherCodes reports whether the column `status` has a reason, or a short code, that is no state. F and C are then
+// only two of its codes.
+func (t *Table) hasOtherCodes() bool {
+	const longestCode = 3
+	for word := range t.stateWords() {
+		isCode := len(word) <= longestCode && strings.ContainsFunc(word, unicode.IsLetter)
+		if word != "" && stateNamed[word] == unknown && (isCode || isReason(t.columns["status"])) {
+			return true
+		}
+	}
+	return false
 }
 
 // HasAgesAndStates reports whether the table has columns that can give these.
@@ -115,7 +163,7 @@ func (t *Table) HasAgesAndStates() bool { return t.columns["age"] != nil && t.co
 // Hint returns a sentence for the error about a table that was not read as a life table, or "" if it is clearly none.
 func (t *Table) Hint() string {
 	hasStates := t.columns["failed"] != nil || t.columns["running"] != nil || t.hasRunningWords()
-	if t.columns["age"] == nil || t.columns["total"] != nil || !hasStates {
+	if t.columns["age"] == nil || t.columns["total"] != nil || !hasStates || t.outageSign() != "" {
 		return ""
 	}
 	return "If each row is a unit with its age, add " + t.flag("age", t.columns["age"]) + "."
@@ -155,4 +203,25 @@ func (t *Table) Ambiguity() model.Diagnostic {
 		Help: fmt.Sprintf("If each row is a unit with its age, add %s. For incidents or a monitor's log, add `%s`.",
 			lists.And(flags), start),
 	}
+}
+
+// Unplaced returns the summary and the help of the error for a table that is neither recognized as incidents nor as lives.
+// t is nil if Scan has found nothing.
+func Unplaced(file string, u *history.Unplaced, t *Table) (summary, help string) {
+	summary = "nines cannot tell whether the table lists incidents or the lives of units."
+	flags := "--column hours=NAME --column failed=NAME"
+	others := "In place of `hours`, you can write `days`, `months` or `years`, or give a rate of usage, " +
+		"as in `--column 'age=NAME at 15000/y'`."
+	if u.HasDates {
+		flags = "--column installed=NAME --column removed=NAME --column failed=NAME"
+		others = "For ages in place of dates, write `--column hours=NAME`."
+	}
+	if t != nil && t.outageSign() != "" {
+		summary = "The column " + t.outageSign() + " suggests that the table lists outages, but it has no `start` column."
+	}
+	command := "`nines fit " + model.ShellWord(file) + " "
+	sentences := []string{
+		"For incidents, run " + command + u.Flags + "`.", u.Advice, "For lives, run " + command + flags + "`.", others, u.Columns,
+	}
+	return summary, strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
 }

@@ -2,7 +2,6 @@ package lives
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,6 +32,9 @@ var stateNamed = map[string]state{
 	"operational": running, "in operation": running, "in use": running, "functioning": running, "survivor": running,
 	"surviving": running, "still in service": running, "still working": running,
 }
+
+// intervalWords are the states of a unit that failed at an unknown age, below the given one.
+var intervalWords = []string{"left", "left censored", "interval", "interval censored"}
 
 // doubtfulWords in a failure mode suggest that it is none, as in "no fault found". So do the words for running.
 var doubtfulWords = []string{
@@ -73,6 +75,9 @@ func (t *Table) readStates() tally {
 			}
 		}
 	}
+	if slices.ContainsFunc(candidates, t.refusesIntervals) {
+		return nil
+	}
 	states := t.statesFrom(candidates[0], candidates[1], candidates[2])
 	for _, c := range candidates {
 		if c != nil && !c.isUsed && states != nil {
@@ -85,6 +90,23 @@ func (t *Table) readStates() tally {
 	}
 	return states
 }
+
+// refusesIntervals reports an error and returns true if a column of states, which may be nil, has one of the
+// intervalWords. Beside another such column, a `reason` is free text.
+func (t *Table) refusesIntervals(c *column) bool {
+	if c == nil || isReason(c) && !t.isChosen(c) && cmp.Or(t.columns["failed"], t.columns["running"]) != nil {
+		return false
+	}
+	for _, v := range c.values {
+		if slices.Contains(intervalWords, wordOf(v.Text)) {
+			t.refuseInterval(v.At, quote(v.Text)+" under "+c.name, "write `failed` or `running` in each row")
+			return true
+		}
+	}
+	return false
+}
+
+func isReason(c *column) bool { return slices.Equal(c.words, []string{"reason"}) }
 
 // statesFrom interprets the best of the columns that can give states. Any of them may be nil.
 func (t *Table) statesFrom(failures, survivors, status *column) tally {
@@ -207,15 +229,14 @@ func (t *Table) withoutStates() tally {
 	} else if age := t.columns["age"]; age != nil && listsFailures(age.words) {
 		isConfirmed = true
 	}
-	whole := model.Pos{File: t.File}
 	if !isConfirmed {
-		t.errorf(whole, "Choose that column with `--column failed=NAME`, or with `--column running=NAME` if 1 means that a "+
-			"unit still runs. If every "+subject+" has failed, add `--column failed=`.",
+		t.errorf(model.Pos{File: t.File},
+			"Choose that column with `--column failed=NAME`, or with `--column running=NAME` if 1 means that a "+
+				"unit still runs. If every "+subject+" has failed, add `--column failed=`.",
 			"No column says which units have failed. The table has %s.", listNames(t.header))
 		return nil
 	}
-	t.Report(model.Warning, warningCode, whole,
-		"Add the units that have not failed, and a column `state` with `failed` or `running`.",
+	t.warnf("Add the units that have not failed, and a column `state` with `failed` or `running`.",
 		"Every %s counts as failed. If other units have not failed, the fitted life is too short.", subject)
 	return tallyOf(hasFailed)
 }
@@ -286,6 +307,8 @@ func (t *Table) reportStrange(c *column, values []history.Cell) {
 	help := "Write `failed` or `running`. A unit that was removed without failing counts as `running`. "
 	if !isNumber(texts[0]) {
 		help += "If these are failure modes, add " + t.flag("mode", c) + ". "
+	} else if c.role == "failed" {
+		help += "If these are numbers of failures, count the other units in a column `running`. "
 	}
 	t.errorf(values[0].At, help+"If another column has the states, add `--column status=NAME`.",
 		"The column %s has values that are not known states: %s.", c.name, listNames(texts))
@@ -301,6 +324,7 @@ func (t *Table) readCounts(failures, survivors *column) tally {
 	}
 	// Flags that agree could be one unit or none, whereas counts are unambiguous.
 	areFlags := max(slices.Max(failureCounts), slices.Max(survivorCounts)) <= 1
+	t.statesCount = !areFlags
 	return func(row int) (float64, float64) {
 		f, s := failureCounts[failures.rows[row]], survivorCounts[survivors.rows[row]]
 		if areFlags && f == s {
@@ -310,36 +334,6 @@ func (t *Table) readCounts(failures, survivors *column) tally {
 		}
 		return f, s
 	}
-}
-
-// maxCount is the most units in a row.
-const maxCount = 1e9
-
-// countsIn returns the number of units for each value of c, or nil after an error. An empty cell gives blank, which is NaN
-// if that is an error.
-func (t *Table) countsIn(c *column, blank float64) []float64 {
-	counts := make([]float64, len(c.values))
-	for k, v := range c.values {
-		a := c.amounts[k]
-		switch truth, isTruth := truthOf(v.Text); {
-		case isTruth && truth:
-			a = history.Amount{Number: 1}
-		case isTruth:
-			a = history.Amount{}
-		case c.nulls[k] != "":
-			a = history.Amount{Number: math.NaN()}
-		case v.Text == "":
-			a = history.Amount{Number: blank}
-		}
-		if a.Unit != "" || a.Number != math.Trunc(a.Number) || a.Number > maxCount {
-			t.errorf(v.At, "Write a whole number up to a billion. "+
-				"If the column does not count units, add `--column "+c.role+"=`.",
-				"%s under %s is not a number of units.", c.describe(k), c.name)
-			return nil
-		}
-		counts[k] = a.Number
-	}
-	return counts
 }
 
 // describe returns the value with an index, as it was written, as the subject of a sentence.

@@ -1,8 +1,9 @@
 // Package lives estimates the time to failure from a life table, which lists units with their ages, and says whether
 // each has failed or still runs.
 //
-// [Scan] collects the cells of such a table. [Table.Read] interprets its states (states.go) and its ages or dates
-// (ages.go, dates.go). It asks wherever other tools disagree. [Estimate] fits a Weibull distribution to the result.
+// [Scan] collects the cells of such a table. [Table.Read] interprets its states (states.go), its counts (counts.go) and
+// its ages or dates (ages.go, dates.go). It asks wherever other tools disagree. [Estimate] fits a Weibull distribution to
+// the result. [Fit.FailedBy] and [Fit.Steps] give the fitted and the observed share of failed units.
 package lives
 
 import (
@@ -33,11 +34,13 @@ type Table struct {
 
 	hasOwnHeader bool     // the header has more than a name for ages, which could be any text
 	failingModes []string // see Records.FailingModes
+	statesCount  bool     // the columns `failed` and `running` count the units
 
 	columns  map[string]*column // by role, with "age" for any of ageRoles
-	mayBeAge []int              // the indexes of all columns with the name of an age
-	ends     [2]*column         // the dates of failure and of removal, if the ages come from them; either can be nil
-	lines    []int32            // of each row
+	spares   []*spareColumn
+	mayBeAge []int      // the indexes of all columns with the name of an age
+	ends     [2]*column // the dates of failure and of removal, if the ages come from them; either can be nil
+	lines    []int32    // of each row
 }
 
 // A column holds the cells that have one role. A long table repeats few values, so each is interpreted only once.
@@ -119,6 +122,11 @@ func Scan(file string, text []byte, as history.Reading) *Table {
 				c.add(row, "")
 			}
 		}
+		for _, c := range t.spares {
+			if c.index < len(cells) {
+				c.add(cells[c.index])
+			}
+		}
 	})
 	for _, c := range present {
 		c.known = nil
@@ -165,7 +173,7 @@ func (t *Table) wantedColumns(text []byte) (wanted []table.Column, found bool) {
 		for i := range wanted {
 			wanted[i].Required = slices.Contains(required, wanted[i].Name)
 		}
-		if table.HasHeader(text, wanted) {
+		if table.HasTrueHeader(text, wanted) {
 			t.hasOwnHeader = !slices.Equal(required, []string{t.ageRole})
 			return wanted, true
 		}
@@ -221,6 +229,11 @@ func (t *Table) readHeader(row *table.Row, wanted []table.Column) (present []*co
 			t.columns[w.Name] = c
 		}
 	}
+	for i := range t.header {
+		if !slices.ContainsFunc(present, func(c *column) bool { return c.index == i }) {
+			t.spares = append(t.spares, &spareColumn{index: i})
+		}
+	}
 	return present
 }
 
@@ -249,6 +262,11 @@ const (
 // errorf reports an error in the table, with a help text and a formatted message.
 func (t *Table) errorf(at model.Pos, help, format string, args ...any) {
 	t.Report(model.Error, errorCode, at, help, format, args...)
+}
+
+// warnf reports a warning about the whole table, with a help text and a formatted message.
+func (t *Table) warnf(help, format string, args ...any) {
+	t.Report(model.Warning, warningCode, model.Pos{File: t.File}, help, format, args...)
 }
 
 // addProblems reports the results of another reader.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"nines/cmd/internal/analyze/replay"
 	"nines/cmd/internal/output/report/listings"
@@ -40,7 +42,7 @@ func AgreementWithLog(log *history.History, fit *history.Fit, o LogOptions) *Agr
 		a.Remarks = append(a.Remarks, "Some incidents of "+safe.Text(lists.And(lists.Few(unshared, listed)))+
 			" name other components too, but count as separate failures. Put the instances that fail together in a `domain`.")
 	}
-	a.Remarks = append(a.Remarks, mergedRows(fit)...)
+	a.Remarks = slices.Concat(a.Remarks, mergedRows(fit), joinedRows(log), overlapRemarks(o.Redundant, fit))
 	a.help = "Check for incidents that have no end or no length, or that reach beyond the period."
 	switch {
 	case !o.HasStart:
@@ -99,4 +101,28 @@ func mergedRows(fit *history.Fit) []string {
 			"If they are about more than %s, add `--units %s`.",
 		worst.Name, quantity.Duration(worst.Listed), quantity.Duration(worst.Lost),
 		quantity.Plural(worst.Units, "one instance", "%d instances"), model.ShellWord(worst.Name+"=N")))}
+}
+
+// joinedRows returns a remark on the rows without a time of day that count as one incident, if there are any.
+func joinedRows(log *history.History) []string {
+	var sets []string
+	for _, lines := range log.JoinedRows() {
+		sets = append(sets, listLines(lines))
+	}
+	if sets == nil {
+		return nil
+	}
+	const listed = 10
+	return []string{"nines guesses that rows with the same date and length are one incident: " +
+		strings.Join(lists.Few(sets, listed), "; ") + ". " +
+		"If the components were down in turn, give these rows a time of day, or write `rolling` in their cause."}
+}
+
+// listLines returns a text such as "lines 2 and 3".
+func listLines(lines []int) string {
+	var numbers []string
+	for _, line := range lines {
+		numbers = append(numbers, strconv.Itoa(line))
+	}
+	return "lines " + lists.And(numbers)
 }

@@ -62,7 +62,7 @@ func (r *LifeReview) Mark(text []byte, absent []string) []byte {
 	return draft.WithDisagreements(text, written, nil, r.disagreements)
 }
 
-// lifeFindings returns a paragraph for each failure mode of a component.
+// lifeFindings returns a paragraph for each failure mode of a component, and one for its B10 life.
 func lifeFindings(f *lives.Fit) (paragraphs []string) {
 	if f.Modes == nil {
 		return []string{safe.Text(fmt.Sprintf("%s: none of %.0f units failed, so there is nothing to fit.", f.Name, f.Units))}
@@ -86,7 +86,18 @@ func lifeFindings(f *lives.Fit) (paragraphs []string) {
 		}
 		paragraphs = append(paragraphs, safe.Text(text))
 	}
-	return paragraphs
+	return append(paragraphs, safe.Text("The B10 life of "+f.Name+", by which a tenth of the units fail, is "+b10Text(f)+"."))
+}
+
+// b10Text returns the B10 life with its range, and says if the table has no units of that age.
+func b10Text(f *lives.Fit) string {
+	const allDigits = 13 // of a value that is already rounded
+	e := f.B10
+	text := fmt.Sprintf("%s (%s to %s)", f.Time(e.Value, allDigits), f.Time(e.Low, allDigits), f.Time(e.High, allDigits))
+	if e.Value > f.Oldest || e.Value < f.Youngest {
+		text += ", which is outside the observed ages"
+	}
+	return text
 }
 
 // compareBands returns the table of observed and expected failures, and records the first band in which they differ.

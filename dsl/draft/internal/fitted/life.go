@@ -2,11 +2,13 @@ package fitted
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"nines/dsl"
 	"nines/dsl/draft/internal/defaults"
+	"nines/dsl/draft/internal/marker"
 	"nines/dsl/draft/internal/spell"
 	"nines/dsl/syntax"
 	"nines/model/history"
@@ -22,6 +24,9 @@ type Life struct {
 	Unit             string     // in which to write times, such as "h"
 	Modes            []LifeMode // nil if no unit has failed
 	LeastMTTF        float64    // then the 5th percentile of the MTTF at a constant rate
+
+	// SaferEvery is the running time per failure, if a shape below 1 gives a far longer mean life. Otherwise it is 0.
+	SaferEvery float64
 }
 
 // A LifeMode gives the time to one kind of failure. It has either a constant rate, or a Weibull distribution whose scale
@@ -160,6 +165,9 @@ func (l *Life) declaration(name string, stems []string) string {
 		unseen = "below " + l.Time(l.Youngest, 3) + " and " + unseen
 	}
 	text := spell.WrapComment(summary + " Ages " + unseen + " are extrapolated.")
+	if comment := l.earlyFailures(stems); comment != "" {
+		text += comment + "\n"
+	}
 	var clauses []string
 	for k := range l.Modes {
 		m := &l.Modes[k]
@@ -177,4 +185,14 @@ func (l *Life) declaration(name string, stems []string) string {
 		body = "\n" + strings.Join(clauses, "\n") + "\n"
 	}
 	return text + "# The repair time is unknown. Add one to get an availability.\ncomponent " + name + " {" + body + "}\n"
+}
+
+// earlyFailures returns the comment with marker.EarlyFailures, or "" if l needs none.
+func (l *Life) earlyFailures(stems []string) string {
+	k := slices.IndexFunc(l.Modes, func(m LifeMode) bool { return m.HasShape() && m.Shape.Value < 1 })
+	if l.SaferEvery == 0 || k < 0 {
+		return ""
+	}
+	m := marker.Marker{Tag: marker.EarlyFailures, Value: stems[k] + shapeSuffix + " " + l.Time(l.Oldest, 3)}
+	return m.PrefixComment("For older units, the constant rate `fails every " + l.Time(l.SaferEvery, 3) + "` is safer.")
 }

@@ -11,6 +11,10 @@ const (
 	Differs   = "differs" // the difference is no sign of an error
 )
 
+// EarlyFailures begins a comment on a life whose failure rate falls. Its value is a param with a shape below 1, and the
+// oldest observed age, as in "disk-shape 200d". Package cmd/internal/input/markers reads it.
+const EarlyFailures = "early-failures"
+
 // These tags, in brackets, begin the comments that only a model from Terraform has. A tag can have a value, as in
 // [address: db]. Tags are in users' files, so they must never change.
 const (

@@ -1,0 +1,76 @@
+package lives
+
+import (
+	"strings"
+	"testing"
+
+	"nines/model/history"
+)
+
+func scan(text string) *Table {
+	return Scan("t.csv", []byte(strings.ReplaceAll(text, "|", "\n")), history.Reading{})
+}
+
+// TestOutagesAreNoLives checks which headers suggest the lengths of outages.
+func TestOutagesAreNoLives(t *testing.T) {
+	const seen = "a,2025-01-01 10:00,2025-01-01 10:14,"
+	for text, sign := range map[string]string{
+		"component,time to restore (min),event|a,14,failure":  "`time to restore (min)`",
+		"outage hours,failed|14,1|3,0":                        "`outage hours`",
+		"service,first_seen,last_seen,event|" + seen + "F":    "`service`",
+		"incident id,duration,event|a,14m,failure":            "`incident id`",
+		"service name,minutes,failed|a,14,1":                  "`service name`",
+		"service,first_seen,last_seen,event|" + seen + "S":    "",
+		"serial,first_seen,last_seen,event|" + seen + "F":     "",
+		"service,installed,removed,event|" + seen + "F":       "",
+		"service,hours,event|water,900,failure":               "",
+		"service,minutes,failed|a,14,1|a,20,0":                "",
+		"service,minutes,failed|a,14,1|a,20,":                 "",
+		"service,minutes,censored|a,14,0":                     "",
+		"service,minutes,state|a,14,F|a,20,running":           "",
+		"service,life (minutes),event|a,14,failure":           "",
+		"minutes in service,event|14,failure":                 "",
+		"hours between outages,event|900,failure":             "",
+		"hours to outage,event|900,failure":                   "",
+		"time to restore,hours,event|14,900,failure|3,50,yes": "",
+	} {
+		if table := scan(text); table.outageSign() != sign || table.Resembles() != (sign == "") || sign != "" && table.Hint() != "" {
+			t.Errorf("%s: got the sign %q, want %q", text, table.outageSign(), sign)
+		}
+	}
+}
+
+// TestCodesAreNoStates checks that F and C among other codes raise no question.
+func TestCodesAreNoStates(t *testing.T) {
+	for text, want := range map[string]bool{
+		"minutes,reason|1,F|2,C|3,":         true,
+		"minutes,reason|1,F|2,C|3,M":        false,
+		"minutes,reason|1,F|2,C|3,operator": false,
+		"minutes,status|1,F|2,C|3,OP":       false,
+		"minutes,status|1,F|2,S|3,unclear":  true,
+		"minutes,status|1,F|2,S|3,?":        true,
+	} {
+		if got := scan(text).HasLifeStates(); got != want {
+			t.Errorf("%s: got %v", text, got)
+		}
+	}
+}
+
+func TestUnplaced(t *testing.T) {
+	for text, wanted := range map[string][]string{
+		"kilocycles,event|38,Failed": {
+			"cannot tell", "`nines fit 'my t.csv' --column start=NAME --column end=NAME`",
+			"`nines fit 'my t.csv' --column hours=NAME --column failed=NAME`", "`kilocycles` (100 %, `38`)",
+		},
+		"min_date,max_date|2022-06-27,2022-11-05": {"--column installed=NAME --column removed=NAME --column failed=NAME`"},
+		"outage minutes,event|5,failure":          {"`outage minutes` suggests"},
+	} {
+		u := history.FindUnplaced([]byte(strings.ReplaceAll(text, "|", "\n")), history.Reading{})
+		summary, help := Unplaced("my t.csv", u, scan(text))
+		for _, want := range wanted {
+			if !strings.Contains(summary+help, want) {
+				t.Errorf("%s\ngot  %s %s\nwant %s", text, summary, help, want)
+			}
+		}
+	}
+}
