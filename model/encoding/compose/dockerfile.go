@@ -19,7 +19,7 @@ var (
 )
 
 // instructionsOf yields the line number and the text of each instruction in a Dockerfile. It joins continued lines, and
-// skips the contents of heredocs. A heredoc that never ends is left to the shell, as older builders do.
+// skips comments and the contents of heredocs. A heredoc that never ends is left to the shell, as older builders do.
 func instructionsOf(dockerfile string) iter.Seq2[int, string] {
 	return func(yield func(int, string) bool) {
 		lines := strings.Split(dockerfile, "\n")
@@ -28,9 +28,16 @@ func instructionsOf(dockerfile string) iter.Seq2[int, string] {
 			first := next
 			var parts []string
 			for isContinued := true; isContinued && next < len(lines); next++ {
+				if strings.HasPrefix(strings.TrimSpace(lines[next]), "#") { // it neither ends nor continues an instruction
+					isContinued = parts != nil
+					continue
+				}
 				var part string
 				part, isContinued = strings.CutSuffix(strings.TrimRight(lines[next], " \t\r"), `\`)
 				parts = append(parts, part)
+			}
+			if parts == nil {
+				continue
 			}
 			text := strings.TrimSpace(strings.Join(parts, " "))
 			if !yield(first+1, text) {

@@ -19,7 +19,9 @@ func TestInstructions(t *testing.T) {
 		"RUN cat <<A\nENV x=1":                              "1 RUN, 2 ENV",
 		"RUN echo \"a <<A\" 'b <<A' $((1 <<A ))\nFROM b\nA": "1 RUN, 2 FROM, 3 A",
 		"RUN cat <<<A\nFROM b\nA":                           "1 RUN, 2 FROM, 3 A",
-		"# RUN <<A\nLABEL a <<A\nFROM b\nA":                 "1 #, 2 LABEL, 3 FROM, 4 A",
+		"# RUN <<A\nLABEL a <<A\nFROM b\nA":                 "2 LABEL, 3 FROM, 4 A",
+		"ENV a=1 \\\n # why\n b=2\nCMD z":                   "1 ENV, 4 CMD",
+		"# C:\\\nENV a=1\n#":                                "2 ENV",
 	} {
 		var found []string
 		for line, text := range instructionsOf(dockerfile) {
