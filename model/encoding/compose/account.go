@@ -3,6 +3,7 @@ package compose
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"nines/model/encoding/topology"
 )
@@ -27,15 +28,16 @@ func (r *decoder) accountForSettings() {
 			account.Setting(v.name, r.withHostName(s, v.value))
 		}
 		arguments := slices.Concat(r.settingList(s, "entrypoint"), r.settingList(s, "command"))
+		ofCommand := withStandIn(account, strings.Join(arguments, " "))
 		for i, argument := range arguments {
 			arguments[i] = r.withHostName(s, argument)
 		}
-		account.Command(arguments)
+		ofCommand.Command(arguments)
 		r.askAboutProfiles(s)
 		for _, use := range s.configs {
 			if !listed[use.config] {
 				listed[use.config] = true
-				account.Setting(use.name, r.textFor(s, use.config))
+				withStandIn(account, use.text).Setting(use.name, r.textFor(s, use.config))
 			}
 		}
 		for _, d := range s.dependsOn {
@@ -92,4 +94,12 @@ func (r *decoder) accountOf(s *service) topology.Account {
 		return true, slices.ContainsFunc(targets, func(to *service) bool { return to == s || calls(to.Name) })
 	}
 	return topology.Account{Topology: &r.result, Service: s.Name, Resolve: resolve}
+}
+
+// withStandIn returns the account for a text to which withHostName may bring the name of the machine.
+func withStandIn(account topology.Account, text string) topology.Account {
+	if !strings.Contains(text, dockerHosts[0]) {
+		account.StandIn = dockerHosts[0]
+	}
+	return account
 }

@@ -243,7 +243,7 @@ func (r *decoder) callAddresses(s *service, addresses []topology.Address, templa
 			}
 			call.Overlooked = a.Overlooked
 			r.addCall(s, to, call)
-			r.result.HostLists.Add(a, to.Name)
+			r.result.HostLists.Add(a, to.Name, to.Title)
 		}
 		s.noteInactive(a, targets)
 	}
@@ -346,6 +346,7 @@ func (r *decoder) addExternal(a topology.Address, at model.Pos) *service {
 		External:  true,
 		Remark:    remark,
 	}}
+	s.calledPort = a.Port
 	r.external = append(r.external, s)
 	r.hosts[a.Host] = []*service{s}
 	r.byName[name] = s

@@ -30,6 +30,9 @@ func (r *decoder) servicesAt(s *service, a topology.Address) []*service {
 		if published := r.publishing(a); published != nil {
 			return published
 		}
+		if named != nil && !a.Certain && a.Kind == "" && a.Port != named[0].calledPort { // another program has that port
+			return nil
+		}
 	}
 	return named
 }
@@ -57,16 +60,19 @@ func (s *service) mayAddressMachine(text string) bool {
 
 // withHostName returns a setting or a file of s with a name in place of the addresses that lead to the machine: the
 // bridgeAddress and, in the network of the host, localhost. Without a port, only the URL of a published service counts.
+// With localhost, that must be a data store, because many programs have http://localhost as their own address.
 func (r *decoder) withHostName(s *service, text string) string {
 	if !s.mayAddressMachine(text) {
 		return text
 	}
-	isPublished := func(a topology.Address) bool { return r.publishing(a) != nil }
 	return localAddress.ReplaceAllStringFunc(text, func(address string) string {
 		m := localAddress.FindStringSubmatch(address)
 		before, host, after := m[1], m[2], m[3]
 		named := before + dockerHosts[0] + after
 		isMachine := s.usesHostNetwork || host == bridgeAddress
+		isPublished := func(a topology.Address) bool {
+			return (a.Kind != "" || host == bridgeAddress) && r.publishing(a) != nil
+		}
 		isPortlessURL := after == "" && strings.Contains(before, "://")
 		if isMachine && (after == ":" || isPortlessURL && slices.ContainsFunc(topology.Addresses("", named), isPublished)) {
 			return named

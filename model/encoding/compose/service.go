@@ -30,6 +30,7 @@ type service struct {
 	publicHosts    []string            // the host names whose requests that proxy sends to it
 
 	usesHostNetwork bool       // it has "network_mode: host"
+	calledPort      int        // if it is external: the port in its first address
 	missingProfile  string     // the inactive profile without which it does not run, if requests could need it; or ""
 	inactiveCallees []*service // the services with a missingProfile whose addresses it has
 

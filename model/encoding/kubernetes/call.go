@@ -466,7 +466,7 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 		d.keepCallee(w.pool, p, &call)
 		if !p.leftOut && p != w.pool {
 			d.addCall(w.pool, p.Name, call)
-			d.topology.HostLists.Add(a.Address, p.Name)
+			d.topology.HostLists.Add(a.Address, p.Name, p.Title)
 		}
 	}
 }
@@ -503,7 +503,7 @@ func (d *decoder) callUndefined(w *workload, a address, call topology.Call) {
 			at:     a.at,
 		})
 		d.addCall(w.pool, store.Name, call)
-		d.topology.HostLists.Add(a.Address, store.Name)
+		d.topology.HostLists.Add(a.Address, store.Name, store.Title)
 		return
 	}
 	name, _, _ := strings.Cut(a.Host, ".svc")
@@ -519,7 +519,7 @@ func (d *decoder) callUndefined(w *workload, a address, call topology.Call) {
 	}
 	call.Doubt = "not defined in the files"
 	d.addCall(w.pool, name, call)
-	d.topology.HostLists.Add(a.Address, name)
+	d.topology.HostLists.Add(a.Address, name, "")
 }
 
 // addCall records a call from a pool to the service named to, and marks the callee's pool as called. A pool has at

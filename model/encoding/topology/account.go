@@ -11,6 +11,7 @@ import (
 type Account struct {
 	Topology *Topology // receives the questions and the ignored items
 	Service  string
+	StandIn  string // a host that the importer has put in place of other addresses, so no item may name it
 
 	// Resolve reports whether the files define the host of an address, and whether the service is or calls that host.
 	Resolve func(Address) (defined, covered bool)
@@ -99,7 +100,7 @@ func (a Account) address(setting string, address Address, isInURL bool) {
 		return
 	}
 	item := setting
-	if isInURL {
+	if isInURL && address.Host != a.StandIn {
 		item = address.Host + " in " + setting
 	}
 	a.Ignore(item, "requests probably do not need it")

@@ -23,6 +23,7 @@ type Address struct {
 	Group   string // addresses with the same non-empty group are alternatives, like the servers of an upstream
 	// HostList is the first host of the list that has this address, if that lists the members of one data store.
 	HostList string
+	Store    string // the title of that data store
 
 	Overlooked bool // earlier releases took it for a Mention
 }

@@ -8,18 +8,21 @@ import (
 
 // This file finds the lists of hosts of which a client needs any one, because they are members of one data store.
 
-// HostLists has, by Address.HostList, the names of the callees to which the addresses in such lists lead.
+// HostLists has, by their store and first host, the names of the callees to which the addresses in such lists lead.
 type HostLists map[string][]string
 
-// Add records that an address leads to the named callee. It ignores an address that is uncertain or in no list.
-func (h *HostLists) Add(a Address, callee string) {
-	if a.HostList == "" || !a.Certain {
+// Add records that an address leads to the callee with a name and a title. It ignores an address that is uncertain or in
+// no list. It also ignores a callee that is another store on the same host.
+func (h *HostLists) Add(a Address, callee, title string) {
+	isOtherStore := !slices.Contains([]string{"", "database", a.Store, a.Software()}, title)
+	if a.HostList == "" || !a.Certain || isOtherStore {
 		return
 	}
 	if *h == nil {
 		*h = HostLists{}
 	}
-	(*h)[a.HostList] = append((*h)[a.HostList], callee)
+	list := a.Store + " " + a.HostList
+	(*h)[list] = append((*h)[list], callee)
 }
 
 // clusteredStores are the stores whose clients take a list of members. The servers of Memcached, in contrast, are shards.
@@ -64,20 +67,25 @@ func (l addressList) markHostLists(words, urls []string, rest string) {
 
 // markMembers gives the same HostList to the addresses in l that are among members, if these belong to one store.
 func (l addressList) markMembers(words []string, members []Address) {
-	if len(members) < 2 || !isOneStore(words, members) {
+	if len(members) < 2 {
+		return
+	}
+	store := storeOfAll(words, members)
+	if !slices.Contains(clusteredStores, store) {
 		return
 	}
 	for i, a := range l {
 		isSame := func(member Address) bool { return member.Host == a.Host && member.Port == a.Port }
-		if a.For == Ask && slices.ContainsFunc(members, isSame) {
-			l[i].HostList = cmp.Or(a.HostList, members[0].Host)
+		if a.For == Ask && a.HostList == "" && slices.ContainsFunc(members, isSame) {
+			l[i].HostList = members[0].Host
+			l[i].Store = store
 		}
 	}
 }
 
-// isOneStore reports whether all members of a list run the same one of the clusteredStores. The scheme, the port, the
+// storeOfAll returns the title of the data store that all members of a list run, or "". The scheme, the port, the
 // host or the name of the setting shows that. A member that shows nothing must be numbered like the first.
-func isOneStore(words []string, members []Address) bool {
+func storeOfAll(words []string, members []Address) string {
 	store := ""
 	for _, a := range members {
 		name, _, _ := strings.Cut(a.Host, ".")
@@ -86,11 +94,11 @@ func isOneStore(words []string, members []Address) bool {
 			continue
 		}
 		if own == "" || store != "" && own != store {
-			return false
+			return ""
 		}
 		store = own
 	}
-	return slices.Contains(clusteredStores, store)
+	return store
 }
 
 // storeNamedIn returns the title of the first data store that one of the words names, or "".

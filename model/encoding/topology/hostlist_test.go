@@ -56,11 +56,11 @@ func TestHostLists(t *testing.T) {
 
 func TestHostListsNeedCertainty(t *testing.T) {
 	var lists HostLists
-	lists.Add(Address{Host: "a", HostList: "a"}, "uncertain")
-	lists.Add(Address{Host: "b", Certain: true}, "alone")
-	lists.Add(Address{Host: "c", HostList: "a", Certain: true}, "first")
-	lists.Add(Address{Host: "d", HostList: "a", Certain: true}, "second")
-	if got := fmt.Sprint(lists); got != "map[a:[first second]]" {
+	lists.Add(Address{Host: "a", HostList: "a"}, "uncertain", "")
+	lists.Add(Address{Host: "b", Certain: true}, "alone", "")
+	lists.Add(Address{Host: "c", HostList: "a", Store: Kafka, Certain: true}, "first", "")
+	lists.Add(Address{Host: "d", HostList: "a", Store: Kafka, Certain: true}, "second", Kafka)
+	if got := fmt.Sprint(lists); got != "map[Kafka a:[first second]]" {
 		t.Errorf("got %s", got)
 	}
 }
