@@ -1,7 +1,7 @@
 package merge
 
 import (
-	"bytes"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -9,10 +9,13 @@ import (
 	"nines/model/encoding/topology"
 )
 
+// inOneZone matches a text that may place replicas in one zone.
+var inOneZone = regexp.MustCompile(`zone\[1\]| in zone\[`)
+
 // withSuppressions returns the updated text with the comments of a first import about replicas that share a zone, and
 // about a partition that needs few or all replicas. A warning stays if the model showed it before the update.
 func (u *update) withSuppressions(updated []byte) []byte {
-	hasZone := bytes.Contains(u.doc.Text, []byte("zone[1]")) || bytes.Contains(updated, []byte("zone[1]"))
+	hasZone := inOneZone.Match(u.doc.Text) || inOneZone.Match(updated)
 	sharesZones := hasZone && u.drafter.Topology.Platform == topology.Kubernetes && !u.drafter.EarlierRules
 	ofPartitions := u.partitionWarnings()
 	if !sharesZones && len(ofPartitions) == 0 {
