@@ -72,8 +72,7 @@ func (o *Outline) StructureNotes() []string {
 			notes = append(notes, questionNote(marker.AboutCache, text, m.Name))
 		}
 		if m.IsPlaceholder && isCalled && m.Name != naming.UnknownDatabase {
-			text := "How available is " + m.Name + "? It is a placeholder with a typical value."
-			notes = append(notes, questionNote(marker.AboutAvailability, text, m.Name))
+			notes = append(notes, availabilityNote(m.Name))
 		}
 	}
 	return notes
@@ -88,6 +87,22 @@ func dataNote(service, finding string, databases []string) string {
 func calleesNote(service string, callees []string) string {
 	text := "Which services does " + service + " call? The files show no caller of " + spell.List(callees) + "."
 	return questionNote(marker.AboutCallees, text, service, callees...)
+}
+
+func availabilityNote(name string) string {
+	return questionNote(marker.AboutAvailability, "How available is "+name+"? It is a placeholder with a typical value.", name)
+}
+
+// HasRewordedQuestion reports whether the user has written in the question about the availability of a placeholder.
+func HasRewordedQuestion(doc *marked.Model, name string) bool {
+	note := availabilityNote(name)
+	question := marked.LeadingMarker(note)
+	for _, c := range doc.Notes() {
+		if c.Text != note && marked.LeadingMarker(c.Text) == question {
+			return true
+		}
+	}
+	return false
 }
 
 // HasOwnWords reports whether a [question] comment has just the words that follow from its marker.

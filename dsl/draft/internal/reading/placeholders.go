@@ -9,6 +9,7 @@ import (
 	"nines/dsl/draft/internal/generate"
 	"nines/dsl/draft/internal/marked"
 	"nines/dsl/draft/internal/naming"
+	"nines/dsl/draft/internal/outline"
 	"nines/dsl/draft/internal/spell"
 	"nines/model/encoding/topology"
 )
@@ -99,8 +100,10 @@ func keepFormerName(doc *marked.Model, s *topology.Service, names, heads map[str
 
 // settlePods makes the pods of an operator that addresses name members of their service. If the model has placeholders
 // for them, those on which the user has worked join t, with their callers. The others are obsolete.
+// A caller gets no dependency on the service if the user has weakened its dependencies on all the pods.
 func settlePods(doc *marked.Model, t *topology.Topology, obsolete map[string]string) {
 	names := naming.Of(t.Services)
+	needsPod := map[marked.CallPair]bool{} // for the calls to owners that the model has as calls to pods
 	for _, pod := range slices.Sorted(maps.Keys(t.PodOwners)) {
 		owner := t.Find(t.PodOwners[pod])
 		if owner == nil || t.Find(pod) != nil {
@@ -110,6 +113,13 @@ func settlePods(doc *marked.Model, t *topology.Topology, obsolete map[string]str
 		name := naming.For(pod)
 		if doc.Find(name) == nil || doc.Record.Services[name] == nil {
 			continue
+		}
+		for _, caller := range doc.Record.Order {
+			if caller.HasCall(name) && !caller.HasCall(names[owner.Name]) {
+				needs, _ := doc.PlainNeed(caller.Name, name)
+				call := marked.CallPair{Caller: caller.Name, Callee: names[owner.Name]}
+				needsPod[call] = needsPod[call] || needs != nil
+			}
 		}
 		placeholder := topology.Service{Name: pod, Title: owner.Title, Instances: 1, External: true}
 		placeholder.Remark = topology.NotHere(t.Platform)
@@ -125,6 +135,13 @@ func settlePods(doc *marked.Model, t *topology.Topology, obsolete map[string]str
 			}
 		}
 		t.Services = append(t.Services, placeholder)
+	}
+	for i := range t.Services {
+		s := &t.Services[i]
+		s.Calls = slices.DeleteFunc(s.Calls, func(c topology.Call) bool {
+			isNeeded, hasPods := needsPod[marked.CallPair{Caller: names[s.Name], Callee: names[c.To]}]
+			return hasPods && !isNeeded
+		})
 	}
 }
 
@@ -150,5 +167,5 @@ func isAsImported(doc *marked.Model, b *marked.Block, s *topology.Service) bool 
 	remark, isGenerated := strings.CutPrefix(spell.SingleSpaced(doc.WithCommentsAround(b.Statement)), code+" # ")
 	keys, _ := doc.Settings[b.Name].RemarkKeys()
 	isUsers := func(part string) bool { return part != s.Remark && !slices.Contains(keys, marked.RemarkKey(part)) }
-	return isGenerated && !slices.ContainsFunc(strings.Split(remark, "; "), isUsers)
+	return isGenerated && !slices.ContainsFunc(strings.Split(remark, "; "), isUsers) && !outline.HasRewordedQuestion(doc, b.Name)
 }

@@ -1,10 +1,14 @@
 package terraform
 
 import (
+	"maps"
 	"slices"
+	"strings"
 
 	"nines/dsl/draft/internal/marked"
+	"nines/dsl/draft/internal/marker"
 	"nines/dsl/draft/internal/naming"
+	"nines/dsl/draft/internal/outline"
 	"nines/model/encoding/topology"
 )
 
@@ -30,14 +34,48 @@ func withOnePlaceholder(c *topology.Cloud, doc *marked.Model, last *marked.Cloud
 		}
 		return naming.Defined
 	})
-	for i, p := range c.Parts {
-		joined.Parts[i].Calls = naming.Redirect(p.Calls, heads)
+	for _, p := range c.Parts {
 		if head := parts[heads[p.Name]]; head != nil {
 			head.Hosts = slices.Concat(head.Hosts, p.Hosts)
 		}
 	}
 	joined.Parts = slices.DeleteFunc(joined.Parts, func(p topology.Part) bool { return heads[p.Name] != "" })
+	renamed := map[string]string{}
+	isHead := map[string]bool{}
+	for _, head := range heads {
+		isHead[head] = true
+	}
+	for i := range joined.Parts {
+		p := &joined.Parts[i]
+		if last.Entries == nil || !isHead[p.Name] || standingOf(doc, last, names[p.Name]) != naming.New {
+			continue
+		}
+		if former := formerName(doc, last, p.Hosts, names); former != "" {
+			renamed[p.Name] = former
+			names[former] = former
+			p.Name = former
+		}
+	}
+	for i, p := range joined.Parts {
+		joined.Parts[i].Calls = naming.Redirect(naming.Redirect(p.Calls, heads), renamed)
+	}
 	return &joined
+}
+
+// formerName returns the name that the model has for a cluster with some of the hosts, if the member with that name has
+// left the files. Otherwise it returns "". names has the model's names for the parts in the files.
+func formerName(doc *marked.Model, last *marked.CloudRecord, hosts []string, names map[string]string) string {
+	isMember := func(host string) bool { return slices.Contains(hosts, host) }
+	for _, c := range doc.Notes() {
+		m := marked.LeadingMarker(c.Text)
+		if m.Tag != marker.Address || last.ByName[m.Value] == nil || !slices.ContainsFunc(strings.Fields(marker.TextAfter(c.Text)), isMember) {
+			continue
+		}
+		if !slices.Contains(slices.Collect(maps.Values(names)), m.Value) {
+			return m.Value
+		}
+	}
+	return ""
 }
 
 // standingOf returns the standing of the placeholder with a name in the model.
@@ -52,5 +90,6 @@ func standingOf(doc *marked.Model, last *marked.CloudRecord, name string) naming
 			callers = append(callers, e.Name)
 		}
 	}
-	return doc.StandingOf(name, callers, was != nil && b != nil && (&merge{doc: doc}).isUnedited(b.Statement, was))
+	isUnedited := was != nil && b != nil && (&merge{doc: doc}).isUnedited(b.Statement, was)
+	return doc.StandingOf(name, callers, isUnedited && !outline.HasRewordedQuestion(doc, name))
 }

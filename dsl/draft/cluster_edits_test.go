@@ -1,0 +1,84 @@
+package draft_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"nines/dsl/draft"
+	"nines/model/encoding/kubernetes"
+	"nines/model/encoding/topology"
+)
+
+func TestStoresOnOneHostStayApart(t *testing.T) {
+	for services, checks := range map[string][]string{
+		clientsOf("a:9092,b:9092", "mongodb://a,c,d"): {`a "Kafka"`, `c "MongoDB"`, "needs a, c }", "!component b", "!component d"},
+		clientsOf("redis://a", "mongodb://a,b,c"):     {`a "Redis"`, `b "MongoDB"`, "needs a, b }", `!c "MongoDB"`},
+		clientsOf("a:11211,b:11211", "a:9092,b:9092"): {"!needs a }", "needs a, b }"},
+	} {
+		checkModel(t, draft.New(decodeServices(t, services)), nil, checks)
+	}
+}
+
+func TestRewordedQuestionKeepsItsPlaceholder(t *testing.T) {
+	top := decodeServices(t, clientsOf("mongodb://m0,m1,m2"))
+	separate := *top
+	separate.HostLists = nil
+	before := editedModel(t, draft.New(&separate), "How available is m2?", "Ask the vendor.")
+	settledUpdate(t, before, top, "Ask the vendor.", "needs m2 }", "!component m0")
+}
+
+// TestWeakenedPodsGetNoHardDependency updates a draft that has a placeholder for each pod of an operator.
+func TestWeakenedPodsGetNoHardDependency(t *testing.T) {
+	const manifests = `
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {template: {spec: {containers: [
+  {name: web, image: web, env: [{name: URL, value: "mongodb://logs-0.%s,logs-1.%[1]s"}]}]}}}}
+--- {apiVersion: mongodbcommunity.mongodb.com/v1, kind: MongoDBCommunity, metadata: {name: logs}, spec: {members: 3}}`
+	decode := func(service string) *topology.Topology {
+		top, diagnostics := kubernetes.Decode(topology.File{Name: "app.yaml", Data: fmt.Appendf(nil, manifests, service)})
+		if top == nil {
+			t.Fatal(diagnostics)
+		}
+		return top
+	}
+	unresolved := decode("unknown")
+	unresolved.HostLists = nil
+	for edit, checks := range map[string][]string{
+		"optional logs-0, logs-1":       {"optional logs-0, logs-1 }", "!Added"},
+		"needs logs-0 else logs-1":      {"needs logs-0 else logs-1 }", "!Added"},
+		"needs logs-0\noptional logs-1": {"Added `needs logs` to web", "optional logs-1", "!component logs-0"},
+	} {
+		settledUpdate(t, editedModel(t, draft.New(unresolved), "needs logs-0, logs-1", edit), decode("logs-svc"), checks...)
+	}
+}
+
+// TestMembersComeAndGoInTerraform checks that a cluster keeps its name and its edits while any member stays.
+func TestMembersComeAndGoInTerraform(t *testing.T) {
+	cloudWith := func(members ...string) *topology.Cloud {
+		c := &topology.Cloud{
+			Parts:     []topology.Part{{Name: "web", Kind: topology.Workload, Instance: "vm", Instances: 1, Zones: 1}},
+			HostLists: topology.HostLists{"list": members},
+		}
+		for _, name := range members {
+			c.Parts[0].Calls = append(c.Parts[0].Calls, topology.Call{To: name})
+			c.Parts = append(c.Parts, topology.Part{Name: name, Kind: topology.Hosted, Database: true, Hosts: []string{name + ".example.com"}})
+		}
+		return c
+	}
+	text := editedModel(t, draft.NewCloud(cloudWith("m1", "m2")), "managed repair 1h", "managed repair 7h")
+	for _, c := range []*topology.Cloud{cloudWith("m0", "m1", "m2"), cloudWith("m2", "m3"), cloudWith("m3", "m4")} {
+		updated, changes, err := draft.UpdateCloud(text, c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		checkModel(t, updated, changes, []string{"needs m1 }", "repair 7h", "!Added", "!Removed", "!no longer"})
+		wantNothingLost(t, text, updated)
+		if again, changes, _ := draft.UpdateCloud(updated, c); string(again) != string(updated) {
+			t.Errorf("a second update has the changes %q", changes)
+		}
+		text = updated
+	}
+	if _, changes, _ := draft.UpdateCloud(text, cloudWith("n0", "n1")); !slices.Contains(changes, "Added n0.") {
+		t.Errorf("another cluster gives the changes %q", changes)
+	}
+}
