@@ -187,3 +187,14 @@ func failingShare(t *testing.T, text string) float64 {
 	v, _ := r.Find(model.Unavailability)
 	return v.Value
 }
+
+// TestDegradedMemberInCycle has a cell that needs its own load balancer. It is in rotation 90% of the time.
+func TestDegradedMemberInCycle(t *testing.T) {
+	const components = `component ads { fails every 45d repair 5d }
+		component pod { fails every 45d repair 5d }
+		component sure { fails every 1y repair 1s }
+		service spare { needs sure }`
+	checkRoutes(t, components, model.Degraded, []routeCase{
+		{"service cell { needs pod, s  optional ads }\nservice s { runs 1 of (cell, spare) }", 0.9 * 0.1},
+	})
+}

@@ -92,3 +92,16 @@ func TestMeanOutageUpperEnd(t *testing.T) {
 		}
 	}
 }
+
+// TestDegradedCellsKeepRecoveryTime has outages that are too rare to simulate, and that last 10 minutes on average.
+func TestDegradedCellsKeepRecoveryTime(t *testing.T) {
+	for _, clauses := range []string{"needs pod  optional db", "needs pod, db else spare"} {
+		sys := load(t, `component pod, db, spare { fails every 90d repair 30m }
+			service cell { `+clauses+` }
+			service s { runs cell x 3 }
+			require s recovers within 2h with 99%`)
+		if v := decideOne(t, sys, DecideOptions{}); v.Status != model.Pass {
+			t.Errorf("%s: got %s (%s), want a pass", clauses, v.Status, v.Reason)
+		}
+	}
+}

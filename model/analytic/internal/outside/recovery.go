@@ -50,11 +50,27 @@ type Subsystem struct {
 	Ignored  map[int]bool      // parts that count as never failing, because the caller needs them directly anyway
 }
 
+// needsNot reports whether a `not` is among the hard dependencies of the target.
+func (s *Subsystem) needsNot() bool {
+	hard := s.Sys.Hard()
+	seen := make([]bool, len(hard.Nodes))
+	for queue := []int{s.Top.Target.Node}; len(queue) > 0; queue = queue[1:] {
+		if hard.Nodes[queue[0]].Kind == model.Not {
+			return true
+		}
+		if !seen[queue[0]] {
+			seen[queue[0]] = true
+			queue = append(queue, hard.Dependencies(queue[0])...)
+		}
+	}
+	return false
+}
+
 // Recovers reports whether the subsystem meets the conditions of After: every part is repaired, no recovery can cause
 // an outage, and nothing gives wrong answers.
 func (s *Subsystem) Recovers() bool {
 	// Under a `not`, a recovery can cause an outage.
-	if s.HasNot() || s.MayAnswerWrongly(s.Top.Target) {
+	if s.HasNot() && s.needsNot() || s.MayAnswerWrongly(s.Top.Target) {
 		return false
 	}
 	for _, part := range s.Sys.Relevant(s.Roots) {
