@@ -31,3 +31,17 @@ func TestMeanLifeLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestSoftDependencyKeepsMeanLifeLimit(t *testing.T) {
+	const text = `mission 1y
+		component unit { fails every 9y no repair }
+		component lamp { fails every weibull(shape 2, mean 9y) no repair }
+		service s { needs unit  optional lamp }`
+	sys, problems := dsl.Load("m.nines", []byte(text), dsl.Options{})
+	if sys == nil {
+		t.Fatal(problems)
+	}
+	if !sys.MeanLifeLimits(sys.Targets[0], model.MTBF) {
+		t.Error("a soft dependency that wears out lifts the limit on the MTBF")
+	}
+}

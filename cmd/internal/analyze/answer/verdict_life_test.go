@@ -396,3 +396,16 @@ func TestMeanLifeLimitsOnlyConstantRates(t *testing.T) {
 		}
 	}
 }
+
+// TestMeanLifeRemarkHoldsBelowLimit has an MTBF of a month, and a mean life of 10 years.
+func TestMeanLifeRemarkHoldsBelowLimit(t *testing.T) {
+	v := decideOne(t, load(t, `mission 1y
+		component frame { fails every 10y no repair }
+		component link { fails every 30d repair 1h }
+		system s = series(frame, link)
+		require s.mtbf >= 20d`), DecideOptions{})
+	const want = "without a repair, it ends up down for good; the value cannot exceed its mean life"
+	if len(v.Remarks) == 0 || v.Remarks[0] != want {
+		t.Errorf("got the remarks %q, want %q", v.Remarks, want)
+	}
+}
