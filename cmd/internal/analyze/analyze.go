@@ -1,9 +1,9 @@
 // Package analyze calculates everything that nines reports about a compiled model. Every command, the watch page and
 // the public package analysis get their results from an [Analyzer], so they cannot contradict each other.
 //
-// An Analyzer calculates results, causes, verdicts, fixes and plans on demand, and reuses what it has calculated. It
-// gets values and verdicts from package answer, plans from package improve and notes from package pitfall. It returns
-// typed results and prints nothing. Package present turns those results into reports.
+// An Analyzer calculates results, causes, verdicts and fixes on demand, and reuses what it has calculated. It
+// gets values and verdicts from package answer, fixes from package improve and notes from package pitfall. It returns
+// typed results and prints nothing. Package planning makes plans from them, and package present makes reports.
 package analyze
 
 import (

@@ -9,10 +9,10 @@ import (
 	"nines/model"
 )
 
-// inBackground starts a task on another core, and returns a function that waits for its result. The task must not
+// InBackground starts a task on another core, and returns a function that waits for its result. The task must not
 // depend on other work or change shared data, so that the output stays the same. With a time limit or a single worker,
 // the task waits for its turn instead.
-func inBackground[T any](ctx context.Context, workers int, task func() T) (wait func() T) {
+func InBackground[T any](ctx context.Context, workers int, task func() T) (wait func() T) {
 	wait = sync.OnceValue(task)
 	if _, timed := ctx.Deadline(); !timed && workers != 1 {
 		go func() {
@@ -24,7 +24,7 @@ func inBackground[T any](ctx context.Context, workers int, task func() T) (wait 
 	return wait
 }
 
-// Beside starts a task as inBackground does, and returns a function that waits for it. The task gets an analyzer of
+// Beside starts a task as InBackground does, and returns a function that waits for it. The task gets an analyzer of
 // its own, which knows the results and the story that a has now. Neither has any effect on the other afterward.
 func Beside[T any](ctx context.Context, a *Analyzer, task func(*Analyzer) (T, error)) (wait func() (T, error)) {
 	own := a.afresh()
@@ -38,10 +38,20 @@ func Beside[T any](ctx context.Context, a *Analyzer, task func(*Analyzer) (T, er
 	return start(ctx, a.Workers, func() (T, error) { return task(own) })
 }
 
-// start is inBackground for a task that can fail.
+// Afresh is like Beside, but the analyzer of the task remembers no results. Those would let a search go further within
+// its budget than it does in another command. The two only avoid simulating the same change twice.
+func Afresh[T any](ctx context.Context, a *Analyzer, task func(*Analyzer) (T, error)) (wait func() (T, error)) {
+	fresh := a.afresh()
+	text := a.Editable(ctx)
+	fresh.memory.rater = fresh.rater(text)
+	fresh.memory.rater.ShareSimulations(a.rater(text))
+	return start(ctx, a.Workers, func() (T, error) { return task(fresh) })
+}
+
+// start is InBackground for a task that can fail.
 func start[T any](ctx context.Context, workers int, task func() (T, error)) (wait func() (T, error)) {
 	var result T
-	finish := inBackground(ctx, workers, func() (err error) {
+	finish := InBackground(ctx, workers, func() (err error) {
 		result, err = task()
 		return err
 	})

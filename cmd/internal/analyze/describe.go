@@ -28,9 +28,9 @@ func (a *Analyzer) describeEdits(rater *answer.Rater, x *model.Explanation) {
 	}
 }
 
-// describeSteps calls describeFix for each step of a plan, which may be nil. Steps can bring a warning together, as when
+// DescribeSteps calls describeFix for each step of a plan, which may be nil. Steps can bring a warning together, as when
 // the tries of nested calls multiply.
-func (a *Analyzer) describeSteps(rater *answer.Rater, plan *model.Plan) {
+func (a *Analyzer) DescribeSteps(rater *answer.Rater, plan *model.Plan) {
 	if plan == nil {
 		return
 	}

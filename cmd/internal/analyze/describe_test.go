@@ -111,67 +111,6 @@ func TestNextUsefulSize(t *testing.T) {
 	}
 }
 
-// A scenario that adds a region also adds a requirement. The limit on the cost still holds, wherever it stands.
-func TestPlanMatchesRequirementsByMeaning(t *testing.T) {
-	const design = `param regions = 2
-		scenario "third region" { regions = 3 }
-		domain region[regions] {
-			fails every 3mo repair 12h
-			component vm { fails every 30d repair 5m costs 500/mo }
-			service web { needs vm }
-		}
-		service shop { needs any of region.web }
-		require region.web.availability >= 99%
-	`
-	for _, rest := range []string{"slo shop 99.999%\nrequire shop.cost <= 1200/mo", "require shop.cost <= 1200/mo\nslo shop 99.999%"} {
-		a := analyzerOf(t, load.Stdin, design+rest)
-		a.Targets = []string{"shop"}
-		improved, err := a.Improve(t.Context(), ImproveOptions{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if plan := improved.Plans[0]; plan.Reached || !slices.Equal(plan.Breaks, []string{"shop.cost <= 1200/mo"}) {
-			t.Errorf("%s: reached = %v, and breaks %q", rest, plan.Reached, plan.Breaks)
-		}
-	}
-}
-
-func TestKeepCoversSharedClauses(t *testing.T) {
-	a := analyzerOf(t, load.Stdin, `template std { deploys 5/w bad 3% detect 10m rollback 10m }
-		service pay like std
-		service shop like std { needs pay }
-		slo shop 99.99%`)
-	improved, err := a.Improve(t.Context(), ImproveOptions{Keep: []string{"pay"}})
-	if err != nil || improved.Plans[0].Steps != nil {
-		t.Errorf("got the steps %v and the error %v, want neither", improved.Plans[0].Steps, err)
-	}
-}
-
-func TestKeepOneCopy(t *testing.T) {
-	a := analyzerOf(t, load.Stdin, `domain region[2] { component db { fails every 30d repair 1h } }
-		service shop { needs region[1].db, region[2].db }
-		slo shop 99.9%`)
-	improved, err := a.Improve(t.Context(), ImproveOptions{Keep: []string{"region[2]"}})
-	if err != nil || improved.Plans[0].Steps != nil {
-		t.Errorf("got the steps %v and the error %v, want neither", improved.Plans[0].Steps, err)
-	}
-}
-
-// Rolling maintenance saves nothing until there is a second replica.
-func TestRollingMaintenanceInAPlan(t *testing.T) {
-	modeltest.SkipUnlessLong(t)
-	a := analyzerOf(t, load.Stdin, `component vm { fails every 1y repair 4h }
-		service erp { runs vm  maintenance every 1mo for 2h }
-		slo erp 99.9%`)
-	improved, err := a.Improve(t.Context(), ImproveOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if steps := improved.Plans[0].Steps; len(steps) != 2 || steps[0].Change != model.OneMore || steps[1].Change != model.Singly {
-		t.Errorf("got %v, want a second vm and then rolling maintenance", steps)
-	}
-}
-
 func TestBetterScenario(t *testing.T) {
 	const design = `param life = 30d
 		component db { fails every life repair 1h }

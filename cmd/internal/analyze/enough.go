@@ -2,7 +2,6 @@ package analyze
 
 import (
 	"cmp"
-	"context"
 	"math"
 
 	"nines/cmd/internal/analyze/answer"
@@ -52,22 +51,6 @@ func (a *Analyzer) settlePlan(rater *answer.Rater, plan *model.Plan) {
 	if d != nil {
 		leaveUndecided(plan, d)
 	}
-}
-
-// unlessMet returns plan, or one without steps if the unchanged model meets its goal. A close verdict simulates for longer
-// than a search does.
-func (a *Analyzer) unlessMet(ctx context.Context, plan *model.Plan) *model.Plan {
-	isClose := plan.Before.Method == model.Simulated && plan.Before.Low <= plan.Allowed
-	if !isClose || plan.Partial || plan.Reached && plan.Steps == nil {
-		return plan
-	}
-	q := judge.AverageLimit(a.System, plan.Target.Name, plan.Allowed)
-	v := a.engines().DecideClose(ctx, a.System, q, plan.Before)
-	if v.Status != model.Pass {
-		return plan
-	}
-	down := *v.Value
-	return &model.Plan{Target: plan.Target, Before: down, After: down, Allowed: plan.Allowed, Reached: true, Proven: true}
 }
 
 func leaveUndecided(plan *model.Plan, d *judge.Doubt) {

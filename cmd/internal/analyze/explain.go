@@ -74,7 +74,7 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 	if opts.HeadlineOnly && !a.FaultTree && len(chosen) > 0 {
 		chosen = a.evaluateLead(ctx)
 		opts.Targets = chosen
-	} else if usual, _ := a.explainedTargets(); opts.Targets == nil && !includes(usual, a.Services()) {
+	} else if usual, _ := a.ExplainedTargets(); opts.Targets == nil && !includes(usual, a.Services()) {
 		subjects, _ := a.Subjects(ctx, nil) // Causes reports any error.
 		opts.lead = subjects.Lead
 	}
@@ -125,7 +125,7 @@ func (a *Analyzer) evaluateLead(ctx context.Context) []string {
 // explain. Those with a requirement come first. It also decides the `survives` requirements on the selected services
 // and systems. It adds no uncertainty and no summary.
 func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained, error) {
-	names, helpers := a.explainedTargets()
+	names, helpers := a.ExplainedTargets()
 	switch {
 	case opts.HeadlineOnly:
 		chosen := opts.Targets
@@ -332,12 +332,12 @@ func resultsOf(explanations []model.Explanation) []model.Result {
 	return results
 }
 
-// explainedTargets returns the names of the services and systems to explain. If the user has made a selection, names is
+// ExplainedTargets returns the names of the services and systems to explain. If the user has made a selection, names is
 // that selection.
 //
 // Otherwise names has the model's systems or, if there are none, its services. A service that is a dependency of
 // another and has no requirement goes into helpers instead. The services of a.Headline are always in names.
-func (a *Analyzer) explainedTargets() (names, helpers []string) {
+func (a *Analyzer) ExplainedTargets() (names, helpers []string) {
 	if a.Targets != nil {
 		return a.Targets, nil
 	}

@@ -1,4 +1,4 @@
-package analyze
+package analyze_test
 
 import (
 	"context"
@@ -10,8 +10,10 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/gate"
+	"nines/cmd/internal/analyze/planning"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
@@ -78,10 +80,10 @@ func (c lawCase) must(err error) {
 	}
 }
 
-func (c lawCase) open(text string) *Analyzer {
+func (c lawCase) open(text string) *analyze.Analyzer {
 	const file = "shop.nines"
 	m := compiled.Model{Paths: []string{file}, Texts: map[string][]byte{file: []byte(text)}, Source: dsl.Parse(file, []byte(text))}
-	a := &Analyzer{Model: m.Compile(c.ctx, compiled.Variant{}), Options: Options{Limits: NewLimits(), Targets: []string{"shop"}}}
+	a := &analyze.Analyzer{Model: m.Compile(c.ctx, compiled.Variant{}), Options: analyze.Options{Limits: analyze.NewLimits(), Targets: []string{"shop"}}}
 	if a.System == nil {
 		c.Fatalf("%s\n%v", text, a.Diagnostics)
 	}
@@ -93,20 +95,20 @@ func (c lawCase) edited(edits []model.Edit) string {
 }
 
 func (c lawCase) check(text string) []model.Verdict {
-	d, err := c.open(text).Decide(c.ctx, DecideOptions{NoFixes: true})
+	d, err := c.open(text).Decide(c.ctx, analyze.DecideOptions{NoFixes: true})
 	c.must(err)
 	return d.Verdicts
 }
 
 // differ returns a function that compares an edited text with that of c.
-func (c lawCase) differ(decide DecideOptions) func(text string) *judge.Changes {
-	opts := VersionOptions{DecideOptions: decide, Brief: true}
+func (c lawCase) differ(decide analyze.DecideOptions) func(text string) *judge.Changes {
+	opts := analyze.VersionOptions{DecideOptions: decide, Brief: true}
 	before, err := c.open(c.text).EvaluateVersion(c.ctx, opts, nil)
 	c.must(err)
 	return func(text string) *judge.Changes {
 		after, err := c.open(text).EvaluateVersion(c.ctx, opts, before)
 		c.must(err)
-		compared, err := Compare(c.ctx, before, after, CompareOptions{})
+		compared, err := analyze.Compare(c.ctx, before, after, analyze.CompareOptions{})
 		c.must(err)
 		return &compared.Changes
 	}
@@ -120,14 +122,14 @@ func TestLawDiffAgreesWithCheck(t *testing.T) {
 	}
 	forLawCases(t, func(c lawCase, r *rand.Rand) {
 		text := edits[r.IntN(len(edits))].Replace(c.text)
-		changes := c.differ(DecideOptions{NoFixes: true})(text)
+		changes := c.differ(analyze.DecideOptions{NoFixes: true})(text)
 		for i, want := range c.check(text) {
 			if got := changes.After.Verdicts[i].Status; got != want.Status {
 				c.Errorf("%s: %s in diff, but %s in check", want.Requirement.Text, got, want.Status)
 			}
 		}
 		downtime := func(text string) model.Value { // with the solver, if that can do it
-			found, err := c.open(text).Results(c.Context(), Question{Targets: []string{"shop"}, LongRun: true})
+			found, err := c.open(text).Results(c.Context(), analyze.Question{Targets: []string{"shop"}, LongRun: true})
 			c.must(err)
 			v, _ := found.Results[0].Find(model.Downtime)
 			return v
@@ -153,7 +155,7 @@ func TestLawAdvicePassesTheGate(t *testing.T) {
 		if len(fixes) == 0 {
 			c.Error("there is no fix")
 		}
-		diff := c.differ(DecideOptions{Quick: true})
+		diff := c.differ(analyze.DecideOptions{Quick: true})
 		for _, fix := range fixes {
 			if fix.Saved > x.Down*x.Target.Year() {
 				c.Errorf("%q saves %g s, which is more than the downtime", fix, fix.Saved)
@@ -179,8 +181,8 @@ func TestLawClaimsHoldForTheEditedFile(t *testing.T) {
 	})
 }
 
-func (c lawCase) testRemedies(a *Analyzer) {
-	d, err := a.Decide(c.ctx, DecideOptions{})
+func (c lawCase) testRemedies(a *analyze.Analyzer) {
+	d, err := a.Decide(c.ctx, analyze.DecideOptions{})
 	c.must(err)
 	for i, v := range d.Verdicts {
 		if v.Remedy == nil {
@@ -200,8 +202,8 @@ func (c lawCase) testRemedies(a *Analyzer) {
 	}
 }
 
-func (c lawCase) testPlan(a *Analyzer) {
-	improved, err := a.Improve(c.ctx, ImproveOptions{})
+func (c lawCase) testPlan(a *analyze.Analyzer) {
+	improved, err := planning.Improve(c.ctx, a, planning.Options{})
 	c.must(err)
 	plan := improved.Plans[0]
 	for _, v := range c.check(c.edited(plan.Edits())) {
@@ -214,7 +216,7 @@ func (c lawCase) testPlan(a *Analyzer) {
 }
 
 // testUnfixed checks that no listed fix removes most of a cause that is said to have none.
-func (c lawCase) testUnfixed(a *Analyzer) {
+func (c lawCase) testUnfixed(a *analyze.Analyzer) {
 	x, err := a.Fixes(c.ctx, "shop")
 	c.must(err)
 	for _, cause := range summary.UnfixedCauses(a.System, &x.Explanation, x.Improvements, false) {
@@ -222,7 +224,7 @@ func (c lawCase) testUnfixed(a *Analyzer) {
 			if !summary.Helps(&x.Explanation, fix) {
 				continue
 			}
-			found, err := c.open(c.edited(fix.Edits)).Results(c.ctx, Question{Targets: a.Targets, LongRun: true, Causes: true})
+			found, err := c.open(c.edited(fix.Edits)).Results(c.ctx, analyze.Question{Targets: a.Targets, LongRun: true, Causes: true})
 			c.must(err)
 			left := 0.0
 			for _, cost := range found.Results[0].Budget {
@@ -239,7 +241,7 @@ func (c lawCase) testUnfixed(a *Analyzer) {
 
 func TestLawDescribingLessDoesNotPass(t *testing.T) {
 	forLawCases(t, func(c lawCase, _ *rand.Rand) {
-		diff := c.differ(DecideOptions{Quick: true})
+		diff := c.differ(analyze.DecideOptions{Quick: true})
 		less := diff(strings.Replace(c.text, "backup every 1d restore 4h", "", 1))
 		same := diff("# A comment.\nservice job { fails every 1d repair 1h }\n" + c.text)
 		for _, condition := range []gate.Condition{
@@ -257,23 +259,6 @@ func TestLawDescribingLessDoesNotPass(t *testing.T) {
 			}
 		}
 	})
-}
-
-func TestDiffSoftensOnlyNewDependencies(t *testing.T) {
-	const design = "component db { availability %s repair 1h }\ncomponent tax { availability 99%% repair 1h }\n" +
-		"service app { needs db }\nservice shop { needs app %s tax }"
-	c := lawCase{T: t, ctx: t.Context()}
-	before := c.open(fmt.Sprintf(design, "99.99%", "optional"))
-	after := c.open(fmt.Sprintf(design, "99%", "needs"))
-	isOffered := introducedBy(before.System, after.System, "shop")
-	list, err := after.rater(after.Editable(c.ctx)).Fixes(c.ctx, answer.FixQuestion{Target: "shop", Unrated: true, Soften: true})
-	c.must(err)
-	for _, fix := range list.Open {
-		want := fix.Subject.Name == "tax" || fix.Subject.Name == "db" && fix.Change == model.Tolerate
-		if fix.Change.Softens() && isOffered(fix) != want {
-			t.Errorf("%q is offered: %t", fix, isOffered(fix))
-		}
-	}
 }
 
 // TestGateSeesThroughEdits checks edits whose results look better or worse than the design has become.
@@ -350,7 +335,7 @@ require shop.outages <= 1/y`
 		{design, []string{"4h", "1h", "90d", "89d"}, gate.RequirementWorsens, gate.True},
 	} {
 		c := lawCase{T: t, ctx: t.Context(), text: test.text}
-		changes := c.differ(DecideOptions{NoFixes: true})(strings.NewReplacer(test.edit...).Replace(c.text))
+		changes := c.differ(analyze.DecideOptions{NoFixes: true})(strings.NewReplacer(test.edit...).Replace(c.text))
 		if test.want == harmless {
 			test.want = gate.False
 			if len(changes.Omissions) == 0 {
@@ -368,21 +353,8 @@ func TestUncheckedLoadHidesNoOtherOmission(t *testing.T) {
 standby db { pg x 2 switch 1m succeeds 90% else 1h }
 service shop { demand 5 rps needs db }`}
 	edited := strings.NewReplacer("demand 5 rps", "", "succeeds 90%", "").Replace(c.text)
-	got := c.differ(DecideOptions{NoFixes: true})(edited).Omissions
+	got := c.differ(analyze.DecideOptions{NoFixes: true})(edited).Omissions
 	if len(got) != 2 || !strings.Contains(got[0].Reason, "load") || !strings.Contains(got[1].Reason, "else") {
 		t.Errorf("got %+v, want the load and the `else`", got)
-	}
-}
-
-func TestCloseGoalNeedsNoPlan(t *testing.T) {
-	c := lawCase{T: t, ctx: t.Context()}
-	a := c.open("service shop { availability 99.9% repair 1h }")
-	rough := model.Value{Measure: model.Unavailability, Method: model.Simulated, Value: 0.001, Bounded: true, Confidence: 0.95}
-	rough.Low, rough.High = 0.00092, 0.00108
-	for allowed, want := range map[float64]int{0.00105: 0, 0.00095: 1} {
-		plan := &model.Plan{Target: a.System.Targets[0], Before: rough, Allowed: allowed, Steps: make([]model.Step, 1)}
-		if got := a.unlessMet(c.ctx, plan); len(got.Steps) != want || got.Reached != (want == 0) {
-			t.Errorf("the plan for %g has %d steps, and reaches it: %t", allowed, len(got.Steps), got.Reached)
-		}
 	}
 }

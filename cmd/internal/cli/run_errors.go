@@ -29,8 +29,11 @@ func (p *Program) AsExitError(err error) *exit.Error {
 		return failed
 	case errors.As(err, &explained):
 		code := exit.CodeInvalid
-		if explained.Kind == failure.Unanswered { // The input is valid, but no result was found.
+		switch explained.Kind {
+		case failure.Unanswered:
 			code = exit.CodeUndecided
+		case failure.Unmet:
+			code = exit.CodeUnmet
 		}
 		return &exit.Error{Code: code, Err: explained, Hint: explained.Hint}
 	case errors.Is(err, model.ErrUnsettled): // a dependency cycle has no stable state

@@ -1,15 +1,14 @@
 package integration_test
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 
 	"nines/model/modeltest"
 )
 
-// TestFixReadsTheSameEverywhere checks that check, the row of the report and its first screen give one fix for a missed
-// SLO, with its assumptions. If that fix is not enough, the first screen has the plan.
+// TestFixReadsTheSameEverywhere checks that check and the first screen of the report give one fix for a missed SLO,
+// with its assumptions. If that fix is not enough, check points to the plan, which the first screen has.
 func TestFixReadsTheSameEverywhere(t *testing.T) {
 	const parts = `component pg { fails every 100d repair 2h }
 component mq { fails every 100d repair 1h }
@@ -26,8 +25,7 @@ service store { runs pg }
 		{
 			name:       "two steps",
 			model:      parts + "service app { needs store, mq }\nslo app 99.99%",
-			fix:        "try first: add a second store.pg",
-			assumes:    "instant failover to each added spare.",
+			assumes:    "a 30 s failover to an added standby, or an instant one to an active replica.",
 			conclusion: "add a second store.pg, assuming instant failover; add a second mq.",
 		},
 		{
@@ -36,7 +34,7 @@ service store { runs pg }
 			fix:     "fix: add an independent fallback for sms",
 			assumes: "a 30 s failover to each added spare, and an independent new provider",
 			conclusion: "add an independent fallback for sms. This takes a second provider, " +
-				"because the team's own changes are not enough.",
+				"because the usual fixes are not enough.",
 		},
 	}
 	for t, test := range modeltest.Rows(t, 1, cases) {
@@ -44,13 +42,15 @@ service store { runs pg }
 			file := reportModel(t, test.model)
 			_, checked, _ := run("check", file)
 			whole := page(t, file)
-			for output, text := range map[string]string{"check": checked, "report": whole} {
-				text = strings.Join(strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(text, " ")), " ")
-				for _, want := range []string{test.fix + " → ", "Fixes assume " + test.assumes} {
-					if !strings.Contains(text, want) {
-						t.Errorf("%s has no %q; check says\n%s", output, want, checked)
-					}
-				}
+			checked = strings.Join(strings.Fields(checked), " ")
+			if test.fix == "" {
+				mustSay(t, checked, "over the error budget Next: nines improve ")
+			} else {
+				mustSay(t, checked, test.fix+" → ")
+				mustSay(t, checked, "Fixes assume "+test.assumes)
+			}
+			if text := withoutMarkup(whole); !strings.Contains(text, test.assumes) || strings.Contains(text, "fix: ") {
+				t.Errorf("want only the plan, which assumes %s in\n%s", test.assumes, text)
 			}
 			if want := "To meet it: " + test.conclusion; !strings.Contains(firstScreen(whole), want) {
 				t.Errorf("no %q in\n%s", want, firstScreen(whole))

@@ -57,7 +57,7 @@ func TestReportSectionOrder(t *testing.T) {
 		titles = append(titles, match[1])
 	}
 	want := []string{
-		"Requirements", "Causes of downtime", "Plan to reach the SLO", "Architecture", "All services", "Risk over time",
+		"Requirements", "Causes of downtime", "Plan to meet the requirements", "Architecture", "All services", "Risk over time",
 		"Inputs and assumptions", "Appendix",
 	}
 	if !slices.Equal(titles, want) {

@@ -285,18 +285,15 @@ func checkReportHasPlanOfImprove(t *testing.T, file, owner, requirement string) 
 	if !opening.MatchString(screen) || strings.Contains(screen, "Best fixes") || strings.Contains(whole, "next nine") {
 		t.Errorf("the report does not keep to the miss: %s", screen)
 	}
-	heading, plans := "Plan to reach", told(t, "improve", file).Plans
-	if forAll := "Plan to meet all requirements"; strings.Contains(whole, forAll) { // The other plans leave a miss.
-		heading, plans = forAll, []toldPlan{told(t, "improve", file, "--meet-all").WholePlan}
+	if strings.Contains(screen, "can search further") { // The report has stopped a long search.
+		return
 	}
-	planned := false
-	for _, plan := range plans {
-		for _, change := range plan.Changes {
-			planned = true
-			mustSay(t, strings.ToLower(withoutMarkup(whole[strings.Index(whole, `<section id="plan"`):])), strings.ToLower(change.Text))
-		}
+	changes := told(t, "improve", file).WholePlan.Changes
+	for _, change := range changes {
+		mustSay(t, strings.ToLower(withoutMarkup(whole[strings.Index(whole, `<section id="plan"`):])), strings.ToLower(change.Text))
 	}
-	if planned != strings.Contains(whole, heading) {
+	planned := len(changes) > 0
+	if planned != strings.Contains(whole, "Plan to meet the requirements") {
 		t.Error("only one of improve and the report has a plan")
 	}
 	if !planned {

@@ -53,20 +53,24 @@ func (e *evaluation) bestFixes(x *summary.Focused) []Fix {
 	return list
 }
 
-// newFix converts an improvement for the page. Its saving is marked as approximate if it was simulated, and is
-// otherwise as accurate as downtime. The fix has edits only if all of them are in file.
+// newFix converts an improvement for the page. The fix has edits only if all of them are in file.
 func newFix(file string, i model.Improvement, downtime model.Value) Fix {
-	source := downtime // the value that the saving was calculated from
-	if i.Simulated != nil {
-		// A saving is less precise than the simulated downtimes whose difference it is.
-		source = model.Value{Measure: model.Downtime, Method: model.Approximate, Value: i.Saved}
-	}
 	return Fix{
 		Text:    i.String(),
-		Saves:   derivedTime(i.Saved, source),
+		Saves:   savingOf(i, downtime),
 		Assumes: strings.Join(summary.Assumptions(i), ", and "),
 		Edits:   editsIn(file, i.Edits),
 	}
+}
+
+// savingOf writes the downtime per year that an improvement saves. That is marked as approximate if it was simulated, and
+// is otherwise as accurate as downtime.
+func savingOf(i model.Improvement, downtime model.Value) string {
+	if i.Simulated != nil {
+		// A saving is less precise than the simulated downtimes whose difference it is.
+		downtime = model.Value{Measure: model.Downtime, Method: model.Approximate, Value: i.Saved}
+	}
+	return derivedTime(i.Saved, downtime)
 }
 
 // about returns the fix with the effect of i on the loss f, in place of the downtime that it saves.

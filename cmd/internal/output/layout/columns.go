@@ -6,8 +6,9 @@ import (
 )
 
 const (
-	gap          = 2  // spaces between the columns of a table
-	minTextWidth = 12 // a text column is not narrowed below this width
+	gap           = 2  // spaces between the columns of a table
+	minTextWidth  = 12 // a text column is not narrowed below this width
+	easyTextWidth = 20 // nor below this one, just to keep another column
 )
 
 // splitColumns divides a table of numbers that is wider than room into the columns that fit and the rest. Both keep the
@@ -45,11 +46,16 @@ func (t Block) SelectColumns(from, to int) Block {
 // columns, which hold text, give way:
 //
 //  1. Text columns that are too narrow to wrap, such as "line 12", are dropped from the right, down to two columns.
+//     With WrapsFirst, they stay as long as the first column has room for a few words.
 //  2. If the table is still too wide, the widest text column is narrowed, so that its cells wrap.
 func (t Block) Fitted(room int) (Block, []int) {
 	t.Align = t.Alignment()
 	widths := t.Widths()
-	for len(widths) > 2 && LineWidth(widths) > room {
+	slack := 0
+	if t.WrapsFirst {
+		slack = max(0, widths[0]-easyTextWidth)
+	}
+	for len(widths) > 2 && LineWidth(widths)-slack > room {
 		last := len(widths) - 1
 		isNarrowText := t.Align[last] == 'l' && widths[last] < minTextWidth
 		if !isNarrowText {

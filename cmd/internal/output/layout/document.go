@@ -36,6 +36,7 @@ type Block struct {
 	Align          string     // a letter for each column: l (left), r (right) or c (code); for "", see Alignment
 	Rows           [][]string // a row with a single cell is a subheading
 	Keys           int        // how many leading columns identify a row; 0 means 1
+	WrapsFirst     bool       // the first column wraps before another is dropped; see Fitted
 	Bars           []float64  // the relative length of the bar beside each row, or nil
 	Footnotes      []string   // lines of text below the rows
 

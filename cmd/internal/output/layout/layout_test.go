@@ -2,6 +2,7 @@ package layout
 
 import (
 	"math"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -78,5 +79,24 @@ func TestSplitKeepsKeys(t *testing.T) {
 	first, rest := table.splitColumns(7)
 	if strings.Join(first.Rows[0], "") != "123" || strings.Join(rest.Rows[0], "") != "124" || rest.Footnotes == nil {
 		t.Errorf("got %+v and %+v", first, rest)
+	}
+}
+
+func TestFittedWrapsFirst(t *testing.T) {
+	table := Block{Align: "lrl", Rows: [][]string{{"release shop to a tenth of traffic", "1.17 h", "line 14"}}}
+	for _, c := range []struct {
+		wrapsFirst bool
+		room       int
+		want       []int
+	}{
+		{room: 45, want: []int{34, 6}},
+		{room: 45, wrapsFirst: true, want: []int{28, 6, 7}},
+		{room: 37, wrapsFirst: true, want: []int{20, 6, 7}},
+		{room: 36, wrapsFirst: true, want: []int{28, 6}},
+	} {
+		table.WrapsFirst = c.wrapsFirst
+		if _, got := table.Fitted(c.room); !slices.Equal(got, c.want) {
+			t.Errorf("%+v: got the widths %v", c, got)
+		}
 	}
 }

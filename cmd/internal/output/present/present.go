@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/analyze/planning"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/report/checks"
@@ -178,16 +179,19 @@ func setExplanations(r *explained.Explained, e *analyze.Explained, seed uint64) 
 }
 
 // Improved returns the report of the `improve` command.
-func Improved(a *analyze.Analyzer, improved *analyze.Improved) *plans.Improved {
-	r := &plans.Improved{Report: newReport("improve", a.Model), Plans: improved.Plans, Further: improved.Further}
-	r.Whole = improved.Whole
+func Improved(a *analyze.Analyzer, found *planning.Result) *plans.Improved {
+	r := &plans.Improved{
+		Report:    newReport("improve", a.Model),
+		Whole:     found.Whole,
+		Shortfall: found.Shortfall,
+		Plans:     found.Plans,
+		Further:   found.Further,
+		Deciding:  found.Deciding,
+	}
 	if r.UsesFiles {
-		r.CanSave = func(edits []model.Edit) bool {
-			_, err := improved.ChangedModel(edits, a.Name(), false /* isStream */)
-			return err == nil
-		}
+		r.CanSave = found.CanSave
 	}
 	r.Selected = len(a.Targets) > 0
-	r.Diagnostics = slices.Concat(a.Diagnostics, improved.Notes)
+	r.Diagnostics = slices.Concat(a.Diagnostics, found.Notes)
 	return r
 }

@@ -17,6 +17,7 @@ type Kind int
 const (
 	BadInput   Kind = iota // an option or a file has an error
 	Unanswered             // the input is valid, but there is no result
+	Unmet                  // the input is valid, but what was asked for is out of reach
 )
 
 // An Error is a failure with a message for the user. Unlike other Go errors, the message is a full sentence.

@@ -1,4 +1,4 @@
-package analyze
+package planning
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/improve"
 	"nines/cmd/internal/words/failure"
@@ -16,7 +17,7 @@ import (
 	"nines/model"
 )
 
-// This file decides what `nines improve` plans for.
+// This file decides what the proposals aim for.
 
 // A goal is the unavailability that a service is allowed to have, on average and in most windows, or else its limits
 // on outages.
@@ -25,21 +26,15 @@ type goal struct {
 	allowed float64 // +Inf if the average is not limited
 	windows []*model.Requirement
 
-	limits []outageLimit // the one that is missed by most comes first
+	limits []analyze.Limit // the one that is missed by most comes first
 
-	isAdvice bool // see Improved.Further
-}
-
-// An outageLimit is a requirement on the outages, the MTTF or the reliability, with the causes of that loss.
-type outageLimit struct {
-	requirement *model.Requirement
-	loss        *summary.Focused
+	isAdvice bool // see Result.Further
 }
 
 // failoverTime returns the failover time of an added replica. chosen is that of the user, or "".
 func (g goal) failoverTime(chosen string) string {
 	if g.limits != nil {
-		return cmp.Or(chosen, instantFailover)
+		return chosen // By default it is instant, because even a short failover is an outage.
 	}
 	return cmp.Or(chosen, edit.Takeover)
 }
@@ -49,7 +44,7 @@ func (g goal) explainError(sys *model.System, err error) error {
 	switch {
 	case g.limits != nil && (errors.Is(err, improve.ErrUnknown) || errors.Is(err, answer.ErrUnrated)):
 		return failure.NoResult("Run `nines check` to see why.",
-			"Changes to %s cannot be compared, because its %s could not be calculated.", g.name, g.limits[0].loss.Focus.Called())
+			"Changes to %s cannot be compared, because its %s could not be calculated.", g.name, g.limits[0].Loss.Focus.Called())
 	case errors.Is(err, improve.ErrUnrepaired):
 		i := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == g.name })
 		if facts := summary.FactsOf(sys, sys.Targets[i]); facts.Repaired {
@@ -70,14 +65,14 @@ func (g goal) explainError(sys *model.System, err error) error {
 func (g goal) isSimulated(ctx context.Context, rater *answer.Rater) bool {
 	isSimulated := improve.IsSimulated(ctx, rater, g.name)
 	for _, l := range g.limits {
-		isSimulated = isSimulated || improve.IsSimulated(ctx, rater.Focused(l.loss), g.name)
+		isSimulated = isSimulated || improve.IsSimulated(ctx, rater.Focused(l.Loss), g.name)
 	}
 	return isSimulated
 }
 
-// goals returns the goals to plan for. If opts.Allowed is set, it applies to the watched services or, with
+// goalsOf returns the goals to plan for. If opts.Allowed is set, it applies to the watched services or, with
 // opts.AllTargets, to all top-level services. Otherwise the goals come from the requirements on the selected services.
-func (a *Analyzer) goals(ctx context.Context, opts ImproveOptions) []goal {
+func goalsOf(ctx context.Context, a *analyze.Analyzer, opts Options) []goal {
 	sys := a.System
 	names := a.Expected()
 	decisive := summary.Watched(sys, a.Targets)
@@ -88,7 +83,7 @@ func (a *Analyzer) goals(ctx context.Context, opts ImproveOptions) []goal {
 			return summary.IsComponent(sys, name) && !slices.Contains(expected, name)
 		}
 		isUsual := func(name string) bool { return !isExtra(name) }
-		explained, _ := a.explainedTargets()
+		explained, _ := a.ExplainedTargets()
 		names = slices.Concat(lists.Filter(explained, isUsual), lists.Filter(explained, isExtra))
 		decisive = append(decisive, lists.Filter(a.Recorded(), isUsual)...)
 	}
@@ -100,7 +95,7 @@ func (a *Analyzer) goals(ctx context.Context, opts ImproveOptions) []goal {
 		return goals
 	}
 	for _, t := range sys.Targets {
-		if !a.isSelected(t.Name) {
+		if len(a.Targets) > 0 && !slices.Contains(a.Targets, t.Name) {
 			continue
 		}
 		g := goal{name: t.Name, allowed: improve.Required(sys, t.Name)}
@@ -113,47 +108,17 @@ func (a *Analyzer) goals(ctx context.Context, opts ImproveOptions) []goal {
 			goals = append(goals, g)
 		}
 	}
-	return append(goals, a.goalsOnOutages(ctx, goals != nil)...)
-}
-
-// missesAny reports whether some selected requirement is not known to be met.
-func (a *Analyzer) missesAny(ctx context.Context) bool {
-	story, _ := a.Story(ctx)
-	return story.Status() == model.Fail || story.Status() == model.Undecided
+	return append(goals, goalsOnOutages(ctx, a, goals != nil)...)
 }
 
 // goalsOnOutages returns a goal for each selected target with a limit on its outages. As advice, there are goals only
 // for the missed limits.
-func (a *Analyzer) goalsOnOutages(ctx context.Context, isAdvice bool) (goals []goal) {
-	isLimit := func(q *model.Requirement) bool { return summary.FocusOn(q).IsSet() && !a.isAboutLife(ctx, q) }
-	requirements := lists.Filter(a.Requirements(), isLimit)
-	if isAdvice { // What this calculates must not change the other plans, or use up their time.
-		a = a.afresh()
-		half, cancel := answer.HalfTime(ctx)
-		defer cancel()
-		ctx = half
-	}
-	verdicts, _ := a.decideQuickly(ctx, answer.StoryVerdicts, requirements) // Without verdicts, there is no goal.
-	verdicts = lists.Filter(verdicts, func(v model.Verdict) bool { return v.Status == model.Fail || !isAdvice })
-	for _, same := range lists.Group(verdicts, func(v model.Verdict) string { return a.targetOf(&v) }) {
-		g := goal{name: a.targetOf(&same[0]), allowed: math.Inf(1), isAdvice: isAdvice}
-		found, err := a.Results(ctx, Question{Targets: []string{g.name}, LongRun: true})
-		if err != nil {
-			continue
-		}
-		for _, v := range same {
-			loss := a.explainLoss(ctx, found.Results[0], summary.FocusOn(v.Requirement), &v)
-			neverFails := v.Status == model.Pass && !(loss.Down > 0)
-			if !neverFails && !v.NeverUp {
-				g.limits = append(g.limits, outageLimit{requirement: v.Requirement, loss: loss})
-			}
-		}
-		if g.limits == nil {
-			continue
-		}
-		excess := func(l outageLimit) float64 { return l.loss.Down / l.loss.Focus.Allowed(l.requirement) }
-		slices.SortStableFunc(g.limits, func(x, y outageLimit) int { return cmp.Compare(excess(y), excess(x)) })
-		goals = append(goals, g)
+func goalsOnOutages(ctx context.Context, a *analyze.Analyzer, isAdvice bool) (goals []goal) {
+	nameOf := func(l analyze.Limit) string { return a.System.Targets[l.Requirement.Target].Name }
+	excess := func(l analyze.Limit) float64 { return l.Loss.Down / l.Loss.Focus.Allowed(l.Requirement) }
+	for _, limits := range lists.Group(a.OutageLimits(ctx, isAdvice), nameOf) {
+		slices.SortStableFunc(limits, func(x, y analyze.Limit) int { return cmp.Compare(excess(y), excess(x)) })
+		goals = append(goals, goal{name: nameOf(limits[0]), allowed: math.Inf(1), limits: limits, isAdvice: isAdvice})
 	}
 	return goals
 }
@@ -164,14 +129,14 @@ func missionHint(name string) string {
 }
 
 // higherTarget returns an availability for the named service to aim for. That is its next nine, if that is quick to find.
-func (a *Analyzer) higherTarget(ctx context.Context, name string) string {
+func higherTarget(ctx context.Context, a *analyze.Analyzer, name string) string {
 	const usual = "99.99%"
-	if !a.isQuick() {
+	if !a.IsQuick() {
 		return usual
 	}
 	half, cancel := answer.HalfTime(ctx)
 	defer cancel()
-	found, err := a.Results(half, Question{Targets: []string{name}, LongRun: true})
+	found, err := a.Results(half, analyze.Question{Targets: []string{name}, LongRun: true})
 	if err != nil {
 		return usual
 	}
@@ -182,9 +147,13 @@ func (a *Analyzer) higherTarget(ctx context.Context, name string) string {
 	return summary.NextNine(down.Value)
 }
 
-// noGoalError returns an error that explains why the requirements set no goal. It suggests the flag --to for the services
-// in names.
-func (a *Analyzer) noGoalError(ctx context.Context, names []string) error {
+// noGoalError returns an error that explains why the requirements set no goal. It suggests the flag --to for the watched
+// services.
+func noGoalError(ctx context.Context, a *analyze.Analyzer, scope Scope) error {
+	if _, hasErrors := analyze.CheckDiagnostics(a.Model); hasErrors && scope == All {
+		return errInvalidRequirement
+	}
+	names := a.Watched()
 	if len(names) == 0 {
 		component := "db"
 		if i := slices.IndexFunc(a.System.Parts, func(p model.Part) bool { return p.Kind == model.Component }); i >= 0 {
@@ -194,7 +163,7 @@ func (a *Analyzer) noGoalError(ctx context.Context, names []string) error {
 			"There is nothing to improve, because the model has no service or system.")
 	}
 	story, _ := a.Story(ctx) // There is no goal, whatever the verdicts are.
-	hint := "Give a target, such as `--to " + a.higherTarget(ctx, names[0]) + "`."
+	hint := "Give a target, such as `--to " + higherTarget(ctx, a, names[0]) + "`."
 	if slices.ContainsFunc(story.Verdicts, func(v model.Verdict) bool { return summary.FocusOn(v.Requirement).IsSet() }) {
 		return failure.Invalid(hint, "There is nothing to improve, because the model has no outages to limit.")
 	}

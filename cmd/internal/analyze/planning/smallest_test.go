@@ -1,4 +1,4 @@
-package analyze
+package planning
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/input/load"
 	"nines/dsl"
 	"nines/model"
@@ -63,7 +64,7 @@ func recommendations(t *testing.T, text string) map[string][]model.Edit {
 	t.Helper()
 	ctx := t.Context()
 	found := map[string][]model.Edit{}
-	decision, err := analyzerOf(t, load.Stdin, text).Decide(ctx, DecideOptions{})
+	decision, err := analyzerOf(t, load.Stdin, text).Decide(ctx, analyze.DecideOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,27 +77,15 @@ func recommendations(t *testing.T, text string) map[string][]model.Edit {
 		found["check"] = v.Remedy.Edits
 	}
 
-	a := analyzerOf(t, load.Stdin, text)
-	opts := ImproveOptions{MeetAll: true}
-	improved, err := a.Improve(ctx, opts)
-	if err == nil {
-		err = a.MeetAll(ctx, improved, opts)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	improved := resultOf(t, analyzerOf(t, load.Stdin, text), Options{Scope: Reachable})
 	if improved.Plans != nil && improved.Plans[0].Reached {
-		found["improve"] = improved.Plans[0].Edits()
+		found["the proposal"] = improved.Plans[0].Edits()
 	}
 	if improved.Whole.IsFound() {
-		found["--meet-all"] = improved.Whole.Edits()
+		found["improve"] = improved.Whole.Edits()
 	}
-
-	page := analyzerOf(t, load.Stdin, text)
-	if plan, _ := page.NextPlan(ctx, "top", true /* quick */); plan != nil && plan.Reached {
-		found["report"] = plan.Edits()
-	} else if whole := page.QuickWholePlan(ctx, nil); whole.IsFound() {
-		found["report"] = whole.Edits()
+	if quick := resultOf(t, analyzerOf(t, load.Stdin, text), Options{Scope: Reachable, Quick: true}); quick.Whole.IsFound() {
+		found["report"] = quick.Whole.Edits()
 	}
 	return found
 }
@@ -120,7 +109,7 @@ func outcomeOf(t *testing.T, text string) (passes bool, warnings []string) {
 			warnings = append(warnings, d.Code)
 		}
 	}
-	decision, err := analyzerOf(t, load.Stdin, text).Decide(t.Context(), DecideOptions{NoFixes: true})
+	decision, err := analyzerOf(t, load.Stdin, text).Decide(t.Context(), analyze.DecideOptions{NoFixes: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -163,7 +152,7 @@ func TestReplicasAndCommonCause(t *testing.T) {
 	for t, limit := range modeltest.Rows(t, 2, limits) {
 		text := "component node { fails every 180d repair 24h  common cause 10% }\nsystem top = 1 of node x 2\nslo top " + limit
 		found := recommendations(t, text)
-		if found["--meet-all"] == nil {
+		if found["improve"] == nil {
 			t.Errorf("no plan for %s", limit)
 		}
 		for command, edits := range found {
@@ -179,35 +168,7 @@ func TestSparesDespiteCommonCause(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	text := "component node { fails every 10d repair 8h  common cause 0.1% }\nsystem top = 8 of node x 8\nslo top 99.9%"
 	want := strings.Replace(text, "x 8", "x 11", 1)
-	if got := string(dsl.Apply([]byte(text), recommendations(t, text)["--meet-all"])); got != want {
+	if got := string(dsl.Apply([]byte(text), recommendations(t, text)["improve"])); got != want {
 		t.Errorf("got\n%s", got)
-	}
-}
-
-// TestDecidingParam has a param of each unit. The last two are the limit itself, and have no effect.
-func TestDecidingParam(t *testing.T) {
-	const uses = "\nservice top { needs all of node x 4 }\n"
-	for text, want := range map[string]string{
-		"param p = 99.95%\ncomponent node { availability p }" + uses + "slo top 99.99%":                "p=99.95%,99.99995%",
-		"param p = 0.9999995\ncomponent node { availability p }" + uses + "slo top 99.99995%":          "p=0.9999995,0.99999995",
-		"param p = 0.1%\ncomponent node { unavailability p }" + uses + "slo top 99.9%":                 "p=0.1%,0.01%",
-		"param p = 90m\ncomponent node { fails every 30d repair p }" + uses + "slo top 99.9%":          "p=1.5h,9m",
-		"param p = 12/y\ncomponent node { fails at p repair 1h }" + uses + "slo top 99.9%":             "p=12/y,1.2/y",
-		"param p = 4\ncomponent node { availability 99% }\nsystem top = all of node x p\nslo top 98%":  "p=4,2",
-		"param p = 99.99%\ncomponent node { availability 99.9% }" + uses + "slo top p":                 "",
-		"param p = 1h\ncomponent node { fails every 30d repair p }" + uses + "require top.mttf >= 30d": "",
-
-		"param p = 99%\ncomponent pod { fails every 5d repair 8h capacity 100 rps }\n" +
-			"service top { demand 300 rps runs pod x 3 up at p }\nrequire top.outages <= 1/y": "",
-		"param p = 1m\ncomponent db { fails every 10d repair 20m }\n" +
-			"service top { needs db tolerates p }\nrequire top.outages <= 1/y": "",
-	} {
-		got := ""
-		if d := analyzerOf(t, load.Stdin, text).DecidingParam(t.Context(), "top"); d != nil {
-			got = d.Name + "=" + d.Missed + "," + d.Met
-		}
-		if got != want {
-			t.Errorf("got %q, want %q for\n%s", got, want, text)
-		}
 	}
 }

@@ -1,0 +1,35 @@
+package analyze
+
+import (
+	"testing"
+
+	"nines/cmd/internal/input/load"
+)
+
+// TestDecidingParam has a param of each unit. The last two are the limit itself, and have no effect.
+func TestDecidingParam(t *testing.T) {
+	const uses = "\nservice top { needs all of node x 4 }\n"
+	for text, want := range map[string]string{
+		"param p = 99.95%\ncomponent node { availability p }" + uses + "slo top 99.99%":                "p=99.95%,99.99995%",
+		"param p = 0.9999995\ncomponent node { availability p }" + uses + "slo top 99.99995%":          "p=0.9999995,0.99999995",
+		"param p = 0.1%\ncomponent node { unavailability p }" + uses + "slo top 99.9%":                 "p=0.1%,0.01%",
+		"param p = 90m\ncomponent node { fails every 30d repair p }" + uses + "slo top 99.9%":          "p=1.5h,9m",
+		"param p = 12/y\ncomponent node { fails at p repair 1h }" + uses + "slo top 99.9%":             "p=12/y,1.2/y",
+		"param p = 4\ncomponent node { availability 99% }\nsystem top = all of node x p\nslo top 98%":  "p=4,2",
+		"param p = 99.99%\ncomponent node { availability 99.9% }" + uses + "slo top p":                 "",
+		"param p = 1h\ncomponent node { fails every 30d repair p }" + uses + "require top.mttf >= 30d": "",
+
+		"param p = 99%\ncomponent pod { fails every 5d repair 8h capacity 100 rps }\n" +
+			"service top { demand 300 rps runs pod x 3 up at p }\nrequire top.outages <= 1/y": "",
+		"param p = 1m\ncomponent db { fails every 10d repair 20m }\n" +
+			"service top { needs db tolerates p }\nrequire top.outages <= 1/y": "",
+	} {
+		got := ""
+		if d := analyzerOf(t, load.Stdin, text).DecidingParam(t.Context(), "top"); d != nil {
+			got = d.Name + "=" + d.Missed + "," + d.Met
+		}
+		if got != want {
+			t.Errorf("got %q, want %q for\n%s", got, want, text)
+		}
+	}
+}

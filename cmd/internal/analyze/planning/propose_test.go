@@ -1,0 +1,248 @@
+package planning
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/input/load"
+	"nines/model"
+	"nines/model/modeltest"
+)
+
+// changesOf returns the changes of a plan, and checks that it reaches its goal and has them in the order of their kinds.
+func changesOf(t *testing.T, a *analyze.Analyzer, opts Options) (*model.Plan, []model.Change) {
+	t.Helper()
+	improved, err := Improve(t.Context(), a, opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	plan := &improved.Plans[0]
+	var changes []model.Change
+	for _, step := range plan.Steps {
+		changes = append(changes, step.Change)
+	}
+	inOrder := slices.IsSortedFunc(changes, func(a, b model.Change) int { return int(a.Kind() - b.Kind()) })
+	if !plan.Reached || !inOrder {
+		t.Errorf("got the changes %v and reached = %v, want a plan in the order of its kinds", changes, plan.Reached)
+	}
+	return plan, changes
+}
+
+// TestVendorComesLast checks that a plan takes more changes rather than a second vendor, until they are not enough.
+func TestVendorComesLast(t *testing.T) {
+	const text = `component psp { availability 99.9% repair 1h }
+component a, b { fails every 2000h repair 1h }
+service s { needs psp, a, b }`
+	plan, changes := changesOf(t, analyzerOf(t, load.Stdin, text), Options{Allowed: 0.0011})
+	if slices.Contains(changes, model.Fallback) || plan.WithoutVendor != nil {
+		t.Errorf("got %v, want no second vendor", changes)
+	}
+	plan, changes = changesOf(t, analyzerOf(t, load.Stdin, text), Options{Allowed: 0.0009})
+	if !slices.Contains(changes, model.Fallback) || plan.WithoutVendor == nil {
+		t.Fatalf("got %v, want a second vendor and the result without it", changes)
+	}
+	if got := plan.WithoutVendor.Value; got < 0.001 || got > 0.00102 {
+		t.Errorf("without a second vendor, got the unavailability %g, want little more than that of psp", got)
+	}
+}
+
+// TestPlanAddsReplicaInRegions checks a count that is a param of each region, in a pool with a percentage capacity.
+func TestPlanAddsReplicaInRegions(t *testing.T) {
+	plan, _ := changesOf(t, analyzerOf(t, designs+"improve-misses-replica.nines", ""), Options{Allowed: 0.0015})
+	if !slices.ContainsFunc(plan.Edits(), func(e model.Edit) bool { return e.Text == "ceil(pods + 1)" }) {
+		t.Errorf("got the edits %v, want one more pod", plan.Edits())
+	}
+}
+
+// TestPlanForWindows checks a plan for a share of good windows against a formula. Each outage of db spoils its window,
+// so exp(-30/100) = 74 % of the windows are good. Halving the repair time spoils as many.
+func TestPlanForWindows(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	const text = `component db { fails every 100d repair fixed(4h) }
+service s { needs db }
+require s.availability >= 99.9% in 30d with 90%`
+	plan, changes := changesOf(t, analyzerOf(t, load.Stdin, text), Options{})
+	if !slices.Equal(changes, []model.Change{model.OneMore}) {
+		t.Errorf("got %v, want only a second db", changes)
+	}
+	if before, want := plan.Windows.Before, math.Exp(-0.3); before.Low > want || before.High < want {
+		t.Errorf("got %g to %g good windows before, want %g", before.Low, before.High, want)
+	}
+}
+
+// TestStorePlans checks the plans for an ordinary shop, and that they do not depend on the number of cores.
+func TestStorePlans(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	a := analyzerOf(t, designs+"store.nines", "")
+	soften := []Softening{{Name: "stripe", Tolerates: 7200, Written: "2h"}, {Name: "sqs"}}
+	if _, changes := changesOf(t, a, Options{Soften: soften}); slices.Contains(changes, model.Fallback) {
+		t.Errorf("got %v, want no second vendor", changes)
+	}
+
+	// The load balancer has no second vendor, and its outages keep the monthly SLO out of reach.
+	monthly, err := Improve(t.Context(), analyzerOf(t, designs+"store-monthly-slo.nines", ""), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := monthly.Plans[0]
+	isAboutALB := func(s model.Step) bool { return s.Subject.Name == "alb" }
+	if p.Reached || p.Steps[0].Change != model.Canary || slices.ContainsFunc(p.Steps, isAboutALB) {
+		t.Errorf("got %v and reached = %v, want a canary first, no change to alb, and no success", p.Steps, p.Reached)
+	}
+	if before, after := p.Windows.Before, p.Windows.After; after.Low < 3*before.High {
+		t.Errorf("the share of good windows goes from %g to %g, want it to triple", before.Value, after.Value)
+	}
+
+	var plans []*model.Plan
+	for _, workers := range []int{1, 3} {
+		a := analyzerOf(t, designs+"store.nines", "")
+		a.Workers = workers
+		plan, _ := changesOf(t, a, Options{})
+		plans = append(plans, plan)
+	}
+	one, many := plans[0], plans[1]
+	if !slices.Equal(one.Edits(), many.Edits()) || one.After.Value != many.After.Value || one.Proven != many.Proven {
+		t.Errorf("got %v with one core, and %v with three", one.Steps, many.Steps)
+	}
+}
+
+// A scenario that adds a region also adds a requirement. The limit on the cost still holds, wherever it stands.
+func TestPlanMatchesRequirementsByMeaning(t *testing.T) {
+	const design = `param regions = 2
+		scenario "third region" { regions = 3 }
+		domain region[regions] {
+			fails every 3mo repair 12h
+			component vm { fails every 30d repair 5m costs 500/mo }
+			service web { needs vm }
+		}
+		service shop { needs any of region.web }
+		require region.web.availability >= 99%
+	`
+	for _, rest := range []string{"slo shop 99.999%\nrequire shop.cost <= 1200/mo", "require shop.cost <= 1200/mo\nslo shop 99.999%"} {
+		a := analyzerOf(t, load.Stdin, design+rest)
+		a.Targets = []string{"shop"}
+		improved, err := Improve(t.Context(), a, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if plan := improved.Plans[0]; plan.Reached || !slices.Equal(plan.Breaks, []string{"shop.cost <= 1200/mo"}) {
+			t.Errorf("%s: reached = %v, and breaks %q", rest, plan.Reached, plan.Breaks)
+		}
+	}
+}
+
+func TestKeepCoversSharedClauses(t *testing.T) {
+	a := analyzerOf(t, load.Stdin, `template std { deploys 5/w bad 3% detect 10m rollback 10m }
+		service pay like std
+		service shop like std { needs pay }
+		slo shop 99.99%`)
+	improved, err := Improve(t.Context(), a, Options{Keep: []string{"pay"}})
+	if err != nil || improved.Plans[0].Steps != nil {
+		t.Errorf("got the steps %v and the error %v, want neither", improved.Plans[0].Steps, err)
+	}
+}
+
+func TestKeepOneCopy(t *testing.T) {
+	a := analyzerOf(t, load.Stdin, `domain region[2] { component db { fails every 30d repair 1h } }
+		service shop { needs region[1].db, region[2].db }
+		slo shop 99.9%`)
+	improved, err := Improve(t.Context(), a, Options{Keep: []string{"region[2]"}})
+	if err != nil || improved.Plans[0].Steps != nil {
+		t.Errorf("got the steps %v and the error %v, want neither", improved.Plans[0].Steps, err)
+	}
+}
+
+// Rolling maintenance saves nothing until there is a second replica.
+func TestRollingMaintenanceInAPlan(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	a := analyzerOf(t, load.Stdin, `component vm { fails every 1y repair 4h }
+		service erp { runs vm  maintenance every 1mo for 2h }
+		slo erp 99.9%`)
+	improved, err := Improve(t.Context(), a, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if steps := improved.Plans[0].Steps; len(steps) != 2 || steps[0].Change != model.OneMore || steps[1].Change != model.Singly {
+		t.Errorf("got %v, want a second vm and then rolling maintenance", steps)
+	}
+}
+
+// TestPlansOnAnyCores checks that simulated plans do not depend on the number of cores. Five cores search for both goals
+// side by side, and simulate changes ahead.
+func TestPlansOnAnyCores(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	const text = `component db { fails every 10d repair 1h }
+		component lb { fails every 20d repair 1h }
+		service api { needs db }
+		service shop { needs api, lb }
+		slo api 99.7%
+		slo shop 99.7%`
+	plansOn := func(workers int) string {
+		a := analyzerOf(t, load.Stdin, text)
+		a.Workers = workers
+		improved, err := Improve(answer.WithoutSolver(t.Context()), a, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var b strings.Builder
+		for _, plan := range improved.Plans {
+			if !plan.Reached || plan.After.Method != model.Simulated {
+				t.Errorf("got %+v, want a simulated plan that reaches its goal", plan)
+			}
+			for _, step := range plan.Steps {
+				fmt.Fprintln(&b, plan.Target.Name, step.Improvement, step.SavedLow, step.SavedHigh, plan.After.Bounds())
+			}
+		}
+		return b.String()
+	}
+	if one, five := plansOn(1), plansOn(5); one != five {
+		t.Errorf("got\n%son five cores, and\n%son one", five, one)
+	}
+}
+
+// TestSolvedPlansOnAnyCores checks that searches side by side find the plans that each finds alone.
+func TestSolvedPlansOnAnyCores(t *testing.T) {
+	const text = `component db, lb, mq { fails every 10d repair 1h }
+		service api { needs db }
+		service shop { needs api, lb }
+		service jobs { needs api, mq }
+		slo api 99.7%
+		slo shop 99.7%
+		slo jobs 99.5%`
+	a := analyzerOf(t, load.Stdin, text)
+	a.Workers = 5
+	improved, err := Improve(t.Context(), a, Options{})
+	if err != nil || len(improved.Plans) != 3 {
+		t.Fatalf("got %v and %v", improved, err)
+	}
+	for _, got := range improved.Plans {
+		alone := analyzerOf(t, load.Stdin, text)
+		alone.Workers = 1
+		alone.Targets = []string{got.Target.Name}
+		want := resultOf(t, alone, Options{}).Plans[0]
+		if answer.EditsKey(got.Edits()) != answer.EditsKey(want.Edits()) || got.After.Value != want.After.Value {
+			t.Errorf("got %+v, want %+v", got, want)
+		}
+	}
+}
+
+func TestCloseGoalNeedsNoPlan(t *testing.T) {
+	a := analyzerOf(t, load.Stdin, "service shop { availability 99.9% repair 1h }")
+	p, err := newPlanner(t.Context(), a, Options{Allowed: 0.001})
+	if err != nil {
+		t.Fatal(err)
+	}
+	rough := model.Value{Measure: model.Unavailability, Method: model.Simulated, Value: 0.001, Bounded: true, Confidence: 0.95}
+	rough.Low, rough.High = 0.00092, 0.00108
+	for allowed, want := range map[float64]int{0.00105: 0, 0.00095: 1} {
+		plan := &model.Plan{Target: a.System.Targets[0], Before: rough, Allowed: allowed, Steps: make([]model.Step, 1)}
+		if got := p.unlessMet(t.Context(), plan); len(got.Steps) != want || got.Reached != (want == 0) {
+			t.Errorf("the plan for %g has %d steps, and reaches it: %t", allowed, len(got.Steps), got.Reached)
+		}
+	}
+}

@@ -1,0 +1,47 @@
+package plans
+
+import (
+	"math"
+	"testing"
+
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+func TestSavingText(t *testing.T) {
+	p := &unreached().Plans[0]
+	for saved, want := range map[float64]string{7200: "2 h", -120: "adds 2 min", 0: "", 1: "", -1: ""} {
+		step := model.Step{Improvement: model.Improvement{Saved: saved, Unavailability: 0.001}} // 8.76 h remain.
+		if got := savingText(p, step); got != want {
+			t.Errorf("for %g s, got %q, want %q", saved, got, want)
+		}
+	}
+}
+
+func TestStepPrice(t *testing.T) {
+	unpriced := model.Step{Cost: math.NaN()}
+	for want, c := range map[string]summary.PlannedChange{
+		"effort":  {Step: unpriced, Move: &summary.Move{}},
+		"unknown": {Step: unpriced, Move: &summary.Move{AddsReplicas: true}},
+		"+400":    {Step: model.Step{Cost: 400}},
+		"-50":     {Step: model.Step{Cost: -50}, Move: &summary.Move{}},
+	} {
+		if got := stepPrice(c); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// 100 a month for 12 h a year is 100 an hour.
+func TestBreakEven(t *testing.T) {
+	p := &unreached().Plans[0]
+	for _, c := range []struct {
+		cost, saved float64
+		want        string
+	}{{100, 12 * 3600, "100/h"}, {-100, 12 * 3600, ""}, {math.NaN(), 12 * 3600, ""}, {100, -3600, ""}, {100, 1, ""}} {
+		step := model.Step{Improvement: model.Improvement{Saved: c.saved, Unavailability: 0.001}, Cost: c.cost}
+		if got := breakEven(p, step); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
