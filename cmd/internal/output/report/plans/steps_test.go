@@ -45,3 +45,11 @@ func TestBreakEven(t *testing.T) {
 		}
 	}
 }
+
+func TestCostInHeadline(t *testing.T) {
+	for cost, want := range map[float64]string{400: " and 400 more per month", -50: " and saves 50 per month", 0: ""} {
+		if got := unreached().andCost(cost); got != want {
+			t.Errorf("for %g, got %q, want %q", cost, got, want)
+		}
+	}
+}
