@@ -198,3 +198,17 @@ func TestDegradedMemberInCycle(t *testing.T) {
 		{"service cell { needs pod, s  optional ads }\nservice s { runs 1 of (cell, spare) }", 0.9 * 0.1},
 	})
 }
+
+// TestRightAnswersNeedNoGuards checks that only members that can answer wrongly get the gates that stop wrong answers. A
+// fault tree cannot express a cache, and a fallback keeps a simulation from knowing that nothing is ever degraded.
+func TestRightAnswersNeedNoGuards(t *testing.T) {
+	sys := dsltest.Load(t, `component psp { fails every 10d repair 4h }
+		service cell { needs psp hits 10% }
+		service site { runs cell x 2 }
+		service s { needs 1 of site x 2 }`, dsl.Options{})
+	for node, n := range sys.Nodes {
+		if n.Kind == model.Cached || n.Kind == model.Else {
+			t.Errorf("node %d is a cache or a fallback", node)
+		}
+	}
+}
