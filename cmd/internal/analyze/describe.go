@@ -59,6 +59,7 @@ func recount(fix *model.Improvement, original, changed *model.System) {
 		fix.AddsSpare = false
 		if model.Unindexed(fix.Where) != fix.Where { // That member of an array was next for the original number.
 			fix.Where = ""
+			fix.InEachCopy = false
 		}
 	}
 }
@@ -104,6 +105,7 @@ func widenToCopies(sys *model.System, fix *model.Improvement) {
 		fix.Where = fix.Where[strings.LastIndexByte(fix.Where, '.')+1:] + " of "
 	}
 	fix.Where += "each copy"
+	fix.InEachCopy = true
 }
 
 // joinedGroup returns the name of the group to which a fix adds members, if the model says how that group fails over.
@@ -188,7 +190,10 @@ func isNamed(s judge.Setting, fix model.Improvement) bool {
 	if fix.Change.Adds() {
 		return slices.ContainsFunc(fix.Affects, func(e model.Event) bool { return model.Unindexed(e.Name) == s.Declared })
 	}
-	subjects := strings.Split(strings.ReplaceAll(model.Unindexed(fix.Subject.Name), " and ", ", "), ", ")
+	subjects := []string{model.Unindexed(fix.Subject.Name)}
+	for _, name := range fix.Subjects {
+		subjects = append(subjects, model.Unindexed(name))
+	}
 	// A capacity fix gives the number of replicas in one group, so it must name the others.
 	namesTemplate := slices.Contains(subjects, s.Template) && (fix.Change != model.Capacity || fix.Parts == 1)
 	return namesTemplate || slices.Contains(subjects, s.Declared)

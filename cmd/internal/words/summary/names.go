@@ -258,7 +258,7 @@ func (n *Names) Fix(fix model.Improvement) model.Improvement {
 	if fix.Subject.Cause == "deploys" && hasOwnTitle { // It includes the label of the deploys.
 		subjects = []string{fix.Subject.Title}
 	}
-	if dot := strings.LastIndexByte(fix.Subject.Name, '.'); dot > 0 && strings.HasSuffix(fix.Where, "each copy") {
+	if dot := strings.LastIndexByte(fix.Subject.Name, '.'); dot > 0 && fix.InEachCopy {
 		container := n.Title(fix.Subject.Name[:dot], true /* numbered */)
 		if own, namesIt := strings.CutSuffix(subjects[0], " in "+container); namesIt { // as in "Database, in each copy of region"
 			subjects[0] = own
