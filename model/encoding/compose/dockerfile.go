@@ -19,7 +19,8 @@ var (
 )
 
 // instructionsOf yields the line number and the text of each instruction in a Dockerfile. It joins continued lines, and
-// skips comments and the contents of heredocs. A heredoc that never ends is left to the shell, as older builders do.
+// skips blank lines, comments and the contents of heredocs. A heredoc that never ends is left to the shell, as older
+// builders do.
 func instructionsOf(dockerfile string) iter.Seq2[int, string] {
 	return func(yield func(int, string) bool) {
 		lines := strings.Split(dockerfile, "\n")
@@ -28,7 +29,7 @@ func instructionsOf(dockerfile string) iter.Seq2[int, string] {
 			first := next
 			var parts []string
 			for isContinued := true; isContinued && next < len(lines); next++ {
-				if strings.HasPrefix(strings.TrimSpace(lines[next]), "#") { // it neither ends nor continues an instruction
+				if line := strings.TrimSpace(lines[next]); line == "" || line[0] == '#' { // it neither ends nor continues an instruction
 					isContinued = parts != nil
 					continue
 				}

@@ -21,6 +21,7 @@ func TestInstructions(t *testing.T) {
 		"RUN cat <<<A\nFROM b\nA":                           "1 RUN, 2 FROM, 3 A",
 		"# RUN <<A\nLABEL a <<A\nFROM b\nA":                 "2 LABEL, 3 FROM, 4 A",
 		"ENV a=1 \\\n # why\n b=2\nCMD z":                   "1 ENV, 4 CMD",
+		"ENV a=1 \\\n\r\n b=2\n\nCMD z":                     "1 ENV, 5 CMD",
 		"# C:\\\nENV a=1\n#":                                "2 ENV",
 	} {
 		var found []string
