@@ -105,16 +105,20 @@ func ReadRecords(comments []*syntax.Comment, of topology.Platform) []*Record {
 // names in the files, and the values are the names in the model.
 //
 // The record and the files each have a set of services. They match if more than half of the smaller set is also in the
-// other set. If the files have the same title as the model, one shared service is enough.
-func (r *Record) matches(services map[string]string, sameTitle bool) bool {
+// other set.
+func (r *Record) matches(services map[string]string) bool {
+	return 2*r.countShared(services) > min(len(services), len(r.Services))
+}
+
+// countShared returns how many of the services are in r. services is as for matches.
+func (r *Record) countShared(services map[string]string) int {
 	shared := 0
 	for _, name := range services {
 		if r.Services[name] != nil {
 			shared++
 		}
 	}
-	fewer := min(len(services), len(r.Services))
-	return 2*shared > fewer || (sameTitle && shared > 0)
+	return shared
 }
 
 // hasSameApplications is like matches, but leaves out the data stores and outside services. A small system stays
@@ -128,7 +132,7 @@ func (doc *Model) hasSameApplications(r *Record, t *topology.Topology) bool {
 			delete(applications, s.Name)
 		}
 	}
-	return recorded.matches(applications, false) || recorded.hasRenamedCallee(t, applications)
+	return recorded.matches(applications) || recorded.hasRenamedCallee(t, applications)
 }
 
 // hasRenamedCallee reports whether r and t both have just one application that calls another, and only the name of the
@@ -187,9 +191,11 @@ func (doc *Model) ReadAllRecords(t *topology.Topology) {
 	kinds := []topology.Platform{topology.Kubernetes, topology.Compose, topology.Unknown, topology.Catalogue}
 	for _, kind := range kinds {
 		records := ReadRecords(doc.File.Comments, kind)
-		isMatch := func(r *Record) bool { return r.matches(names, false) }
-		if !slices.ContainsFunc(records, isMatch) { // The title does not tell the records of one model apart.
-			isMatch = func(r *Record) bool { return r.matches(names, sameTitle) }
+		isMatch := func(r *Record) bool { return r.matches(names) }
+		if sameTitle && len(records) > 0 && !slices.ContainsFunc(records, isMatch) {
+			// One shared service is enough then. But the title belongs to the files of only one record.
+			closest := slices.MaxFunc(records, func(a, b *Record) int { return a.countShared(names) - b.countShared(names) })
+			isMatch = func(r *Record) bool { return r == closest && r.countShared(names) > 0 }
 		}
 		if !slices.ContainsFunc(records, isMatch) {
 			isMatch = func(r *Record) bool { return doc.hasSameApplications(r, t) }
