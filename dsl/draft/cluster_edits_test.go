@@ -15,6 +15,11 @@ func TestStoresOnOneHostStayApart(t *testing.T) {
 		clientsOf("a:9092,b:9092", "mongodb://a,c,d"): {`a "Kafka"`, `c "MongoDB"`, "needs a, c }", "!component b", "!component d"},
 		clientsOf("redis://a", "mongodb://a,b,c"):     {`a "Redis"`, `b "MongoDB"`, "needs a, b }", `!c "MongoDB"`},
 		clientsOf("a:11211,b:11211", "a:9092,b:9092"): {"!needs a }", "needs a, b }"},
+
+		clientsOf("a:9092,b:9092,c:9092", "mongodb://a,b,c"):        {"needs a, b }", `!c "Kafka"`},
+		clientsOf("a:9092,b:9092,c:9092", "redis://a"):              {"needs a, b }", `!c "Kafka"`},
+		clientsOf("a:9092,b:9092", "a:11211,b:11211"):               {"!needs a }", "needs a, b }"},
+		clientsOf("a:9092,b:9092", "b:9092", "http://a:8080/admin"): {"!component b"},
 	} {
 		checkModel(t, draft.New(decodeServices(t, services)), nil, checks)
 	}
@@ -23,7 +28,7 @@ func TestStoresOnOneHostStayApart(t *testing.T) {
 func TestRewordedQuestionKeepsItsPlaceholder(t *testing.T) {
 	top := decodeServices(t, clientsOf("mongodb://m0,m1,m2"))
 	separate := *top
-	separate.HostLists = nil
+	separate.HostLists.Callees = nil
 	before := editedModel(t, draft.New(&separate), "How available is m2?", "Ask the vendor.")
 	settledUpdate(t, before, top, "Ask the vendor.", "needs m2 }", "!component m0")
 }
@@ -42,7 +47,7 @@ func TestWeakenedPodsGetNoHardDependency(t *testing.T) {
 		return top
 	}
 	unresolved := decode("unknown")
-	unresolved.HostLists = nil
+	unresolved.HostLists.Callees = nil
 	for edit, checks := range map[string][]string{
 		"optional logs-0, logs-1":       {"optional logs-0, logs-1 }", "!Added"},
 		"needs logs-0 else logs-1":      {"needs logs-0 else logs-1 }", "!Added"},
@@ -57,7 +62,7 @@ func TestMembersComeAndGoInTerraform(t *testing.T) {
 	cloudWith := func(members ...string) *topology.Cloud {
 		c := &topology.Cloud{
 			Parts:     []topology.Part{{Name: "web", Kind: topology.Workload, Instance: "vm", Instances: 1, Zones: 1}},
-			HostLists: topology.HostLists{"list": members},
+			HostLists: topology.HostLists{Callees: map[string][]string{"list": members}},
 		}
 		for _, name := range members {
 			c.Parts[0].Calls = append(c.Parts[0].Calls, topology.Call{To: name})

@@ -80,7 +80,7 @@ func TestOnePlaceholderForEachCluster(t *testing.T) {
 func TestPlaceholdersForEachMember(t *testing.T) {
 	top := decodeServices(t, clientsOf("mongodb://m0,m1,m2", "mongodb://m2"))
 	separate := *top
-	separate.HostLists = nil
+	separate.HostLists.Callees = nil
 	const m1 = `component m1 "MongoDB" { availability managed`
 	for name, c := range map[string]struct{ edits, checks []string }{
 		"none": {checks: []string{
@@ -145,7 +145,7 @@ func TestPlaceholdersForPods(t *testing.T) {
 		return top
 	}
 	unresolved := decode("unknown")
-	unresolved.HostLists = nil
+	unresolved.HostLists.Callees = nil
 	before := draft.New(unresolved)
 	wantNothingLost(t, before, settledUpdate(t, before, decode("orders-svc"), "needs orders }", "!component orders-"))
 
@@ -161,7 +161,7 @@ func TestClustersOfTerraform(t *testing.T) {
 			topology.Part{Name: name, Kind: topology.Hosted, Database: true, Hosts: []string{name + ".example.com"}})
 	}
 	listed := separate
-	listed.HostLists = topology.HostLists{"m0": {"m0", "m1", "m2"}}
+	listed.HostLists = topology.HostLists{Callees: map[string][]string{"m0": {"m0", "m1", "m2"}}}
 	checkModel(t, draft.NewCloud(&listed), nil, []string{"needs m0 }", "!component m1", "[address: m0] m0.example.com m1.example.com"})
 	for _, c := range []struct{ edits, checks []string }{
 		{checks: []string{"needs m0 }", "!component m1", "!component m2"}},
@@ -194,7 +194,7 @@ func TestDeclaredMembersStay(t *testing.T) {
 				{Name: "m0", Kind: topology.Hosted},
 				declared,
 			},
-			HostLists: topology.HostLists{"m0": {"m0", "own"}},
+			HostLists: topology.HostLists{Callees: map[string][]string{"m0": {"m0", "own"}}},
 		}
 		checkModel(t, draft.NewCloud(cloud), nil, []string{"needs m0, own }"})
 	}

@@ -47,7 +47,7 @@ func TestPodsOfOperators(t *testing.T) {
 
 func TestCalleesOfHostLists(t *testing.T) {
 	top := decodeManifests(t, withVariable("BROKERS", "k1:9092,k2.bus.svc:9092,kafka3:9093")+"\n---\n"+runs("k1", "", ""))
-	if got := fmt.Sprint(top.HostLists); got != "map[Kafka k1:[k1 k2 kafka3]]" {
+	if got := fmt.Sprint(top.HostLists.Callees); got != "map[Kafka k1:[k1 k2 kafka3]]" {
 		t.Errorf("got %s", got)
 	}
 }

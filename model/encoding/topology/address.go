@@ -80,14 +80,14 @@ func allAddresses(setting, value string) []Address {
 
 	// Take out the URLs first, because they can contain commas and equals signs.
 	var found addressList
-	urls, value := cutURLs(decodeParameters(value))
+	urls, rest := cutURLs(decodeParameters(value))
 	for _, url := range urls {
 		found.addURL(words, url)
 	}
 
 	// In a setting such as CACHE=redis, the value may or may not be a host, so it is only a Mention. If the setting's
 	// name shows a purpose, such as health checks or telemetry, the address keeps that purpose.
-	whole := strings.TrimSpace(value)
+	whole := strings.TrimSpace(rest)
 	isPlainName := isHostName(strings.ToLower(whole))
 	isOtherSetting := len(words) > 0 && !namesAddress(words) && !containsAny(words, identityWords)
 	if isPlainName && isOtherSetting {
@@ -105,16 +105,17 @@ func allAddresses(setting, value string) []Address {
 		return found
 	}
 
-	value = withoutPasswords(value)
+	rest = withoutPasswords(rest)
 	if namesAddress(words) {
-		value = joinKeys(value)
+		rest = joinKeys(rest)
 	}
 	isSeparator := func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`,;"'()|`, c) }
-	for _, item := range strings.FieldsFunc(value, isSeparator) {
+	for _, item := range strings.FieldsFunc(rest, isSeparator) {
 		found.addItem(words, item)
 	}
 	if len(found) > 1 {
-		found.markHostLists(words, urls, value)
+		found.markHostLists(words, urls, rest)
+		found.markBrokerLists(words, value)
 	}
 	return found
 }

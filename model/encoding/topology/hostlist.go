@@ -8,21 +8,45 @@ import (
 
 // This file finds the lists of hosts of which a client needs any one, because they are members of one data store.
 
-// HostLists has, by their store and first host, the names of the callees to which the addresses in such lists lead.
-type HostLists map[string][]string
+// HostLists records where the addresses in such lists lead.
+type HostLists struct {
+	Callees map[string][]string // the names of the callees of each list, by its store and first host
 
-// Add records that an address leads to the callee with a name and a title. It ignores an address that is uncertain or in
-// no list. It also ignores a callee that is another store on the same host.
+	// borrowed has, for a list or a single address, its first callee that is another store on the same host.
+	borrowed map[string]string
+}
+
+// Add records that an address leads to the callee with a name and a title. It ignores an uncertain address.
 func (h *HostLists) Add(a Address, callee, title string) {
-	isOtherStore := !slices.Contains([]string{"", "database", a.Store, a.Software()}, title)
-	if a.HostList == "" || !a.Certain || isOtherStore {
+	store := cmp.Or(a.Store, a.Kind)
+	if !a.Certain || store == "" {
 		return
 	}
-	if *h == nil {
-		*h = HostLists{}
+	if h.Callees == nil {
+		h.Callees = map[string][]string{}
+		h.borrowed = map[string]string{}
 	}
-	list := a.Store + " " + a.HostList
-	(*h)[list] = append((*h)[list], callee)
+	list := store + " " + cmp.Or(a.HostList, a.Host)
+	if isOtherStore := !slices.Contains([]string{"", "database", store, a.Software()}, title); isOtherStore {
+		h.borrowed[list] = cmp.Or(h.borrowed[list], callee)
+	} else if a.HostList != "" {
+		h.Callees[list] = append(h.Callees[list], callee)
+	}
+}
+
+// Joinable returns the callees of each list that can count as one. If a store has no callee of its own, because another
+// store has all its hosts, one of those is left out to stand for it.
+func (h HostLists) Joinable() (lists [][]string) {
+	isApart := map[string]bool{}
+	for list, callee := range h.borrowed {
+		isApart[callee] = isApart[callee] || h.Callees[list] == nil
+	}
+	for _, callees := range h.Callees {
+		if rest := slices.DeleteFunc(slices.Clone(callees), func(name string) bool { return isApart[name] }); len(rest) > 0 {
+			lists = append(lists, rest)
+		}
+	}
+	return lists
 }
 
 // clusteredStores are the stores whose clients take a list of members. The servers of Memcached, in contrast, are shards.
@@ -51,8 +75,23 @@ func (l addressList) markHostLists(words, urls []string, rest string) {
 		}
 	}
 	l.markMembers(words, nats)
+	l.markPlainLists(words, rest)
+}
 
-	for _, m := range plainList().FindAllStringSubmatch(rest, maxHosts) {
+// kafkaProtocol matches the security protocol that may precede each broker in a list, as in "SASL_SSL://a:9092".
+var kafkaProtocol = lazyRegexp(`(?i)\b(?:sasl_)?(?:plaintext|ssl)://`)
+
+// markBrokerLists reads the lists in the value of a setting as if their hosts had no kafkaProtocol.
+func (l addressList) markBrokerLists(words []string, value string) {
+	if plain := kafkaProtocol().ReplaceAllString(value, ""); plain != value {
+		_, rest := cutURLs(plain)
+		l.markPlainLists(words, rest)
+	}
+}
+
+// markPlainLists sets the HostList of the addresses in l that are listed in a text without URLs.
+func (l addressList) markPlainLists(words []string, text string) {
+	for _, m := range plainList().FindAllStringSubmatch(text, maxHosts) {
 		key, items := slices.Concat(words, Words(m[1])), m[2]
 		if containsAny(slices.Concat(key, Words(items)), separateWords) {
 			continue

@@ -25,7 +25,15 @@ func TestHostLists(t *testing.T) {
 		{"POSTGRES_HOSTS", "east,west", "east east"},
 		{"OPTIONS", "--kafka-servers=a:9093,b:9093 --other-servers=c:9092,d:9092", "a a c c"},
 		{"URLS", "mongodb://a,b/x mongodb://c,d/y", "a a c c"},
+		{"BROKERS", "PLAINTEXT://a:9092,PLAINTEXT://b:9092", "a a"},
+		{"BROKERS", `["ssl://a:9092", "ssl://b:9092"]`, "a a"},
+		{"BROKERS", "SASL_PLAINTEXT://a:9092,b:9092", "a a"},
+		{"KAFKA_BROKERS", "SASL_SSL://a:9093, SASL_SSL://b:9093", "a a"},
+		{"OPTIONS", "--from=SSL://a:9092,SSL://b:9092 --to=SSL://c:9092,SSL://d:9092", "a a c c"},
 
+		{"MQTT_URLS", "ssl://a:8883,ssl://b:8883", "- -"},
+		{"BROKERS", "PLAINTEXT://a:9092 PLAINTEXT://b:9092", "- -"},
+		{"WAIT_HOSTS", "PLAINTEXT://a:9092,PLAINTEXT://b:9092", "- -"},
 		{"URL", "mongodb://a/shop", "-"},
 		{"URLS", "postgres://a/x,postgres://b/y", "- -"},
 		{"URLS", "mongodb://a,mongodb://b", "- -"},
@@ -60,7 +68,7 @@ func TestHostListsNeedCertainty(t *testing.T) {
 	lists.Add(Address{Host: "b", Certain: true}, "alone", "")
 	lists.Add(Address{Host: "c", HostList: "a", Store: Kafka, Certain: true}, "first", "")
 	lists.Add(Address{Host: "d", HostList: "a", Store: Kafka, Certain: true}, "second", Kafka)
-	if got := fmt.Sprint(lists); got != "map[Kafka a:[first second]]" {
+	if got := fmt.Sprint(lists.Callees); got != "map[Kafka a:[first second]]" {
 		t.Errorf("got %s", got)
 	}
 }

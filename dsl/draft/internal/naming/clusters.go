@@ -28,7 +28,7 @@ const (
 // cluster. A member on which the user has worked never gives way.
 func Heads(lists topology.HostLists, standingOf func(callee string) Standing) map[string]string {
 	heads := map[string]string{}
-	for _, members := range clustersOf(lists) {
+	for _, members := range clustersOf(lists.Joinable()) {
 		standings := map[string]Standing{}
 		for _, name := range members {
 			standings[name] = standingOf(name)
@@ -46,8 +46,8 @@ func Heads(lists topology.HostLists, standingOf func(callee string) Standing) ma
 }
 
 // clustersOf returns the distinct callees of each set of lists that share callees.
-func clustersOf(lists topology.HostLists) [][]string {
-	names := slices.Concat(slices.Collect(maps.Values(lists))...)
+func clustersOf(lists [][]string) [][]string {
+	names := slices.Concat(lists...)
 	slices.Sort(names)
 	names = slices.Compact(names)
 	sets := model.NewDisjointSets(len(names))

@@ -19,7 +19,7 @@ import (
 // WithOnePlaceholder returns t with one placeholder for the undefined members of each cluster, beside those on which the
 // user has worked. obsolete maps the other placeholders of the model to the declarations that replace them.
 func WithOnePlaceholder(doc *marked.Model, t *topology.Topology) (_ *topology.Topology, obsolete map[string]string) {
-	if len(t.HostLists) == 0 && len(t.PodOwners) == 0 {
+	if len(t.HostLists.Callees) == 0 && len(t.PodOwners) == 0 {
 		return t, nil
 	}
 	t = naming.RenameCallees(t, nil)

@@ -15,7 +15,7 @@ import (
 // withOnePlaceholder returns c with one placeholder for the undeclared members of each cluster, beside those on which the
 // user has worked. last is the record of the last import into doc.
 func withOnePlaceholder(c *topology.Cloud, doc *marked.Model, last *marked.CloudRecord) *topology.Cloud {
-	if len(c.HostLists) == 0 {
+	if len(c.HostLists.Callees) == 0 {
 		return c
 	}
 	names := newCloudDrafter(c).names
