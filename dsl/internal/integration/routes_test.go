@@ -212,3 +212,18 @@ func TestRightAnswersNeedNoGuards(t *testing.T) {
 		}
 	}
 }
+
+// TestHitsOfAFailoverSpreadNoWrongAnswer checks that the `hits` of a failover change only the requests that it loses.
+// Each valve is lost for a tenth of the time, and then fails the share that it hits.
+func TestHitsOfAFailoverSpreadNoWrongAnswer(t *testing.T) {
+	const cell = "service cell { needs pod }\n"
+	checkRoutes(t, liars, model.WrongShare, []routeCase{
+		{cell + "service s { runs cell x 3 switch 1s hits 20% }", 0.1},
+		{cell + "service s { runs cell x 3 switch 1s hits 100% }", 0.1},
+		{"service s { runs pod x 3 switch 1s hits 100% }", 0.1},
+	})
+	checkRoutes(t, `component pod { fails byzantine every 45d detect 1s repair 1s }
+		component valve { fails silent every 45d detect 5d repair 1s }`, model.Unavailability, []routeCase{
+		{"service cell { needs pod, valve }\nservice s { runs cell x 4 switch 1s hits 20% }", 0.08},
+	})
+}

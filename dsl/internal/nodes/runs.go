@@ -51,8 +51,13 @@ func (b *Builder) buildRuns(sym *symbols.Symbol, r *syntax.Runs) (node int, repl
 		}
 		firstAdded := len(b.Sys.Nodes)
 		node = b.buildFailover(node, r.Members, delay)
-		if services != nil && services.Rotation != nil && r.Hits == nil && node != model.None {
+		switch {
+		case services == nil || services.Rotation == nil || node == model.None:
+		case r.Hits == nil:
 			b.addFailoverTo(services, node, firstAdded)
+		case node != group:
+			f := lower.HitsFailover{Group: *services, Routes: b.routesFrom(firstAdded)}
+			b.Graph.HitsFailovers = append(b.Graph.HitsFailovers, f)
 		}
 	}
 	if services != nil && (node == group || services.Routes != nil) { // with `hits`, a failover routes the requests itself
@@ -70,13 +75,19 @@ func (b *Builder) buildRuns(sym *symbols.Symbol, r *syntax.Runs) (node int, repl
 // addFailoverTo records that the load balancer g has the failover at node, whose nodes begin at firstAdded. It has none
 // if it takes no time.
 func (b *Builder) addFailoverTo(g *lower.BalancedGroup, node, firstAdded int) {
-	for added := firstAdded; added < len(b.Sys.Nodes); added++ {
-		if b.Sys.Nodes[added].IsRoute() {
-			g.Routes = append(g.Routes, added)
-		}
-	}
+	g.Routes = b.routesFrom(firstAdded)
 	g.Node = node
 	delete(b.Traffic.Balanced, g.Counting) // the members divide the load
+}
+
+// routesFrom returns the failover routes among the nodes from first on.
+func (b *Builder) routesFrom(first int) (routes []int) {
+	for node := first; node < len(b.Sys.Nodes); node++ {
+		if b.Sys.Nodes[node].IsRoute() {
+			routes = append(routes, node)
+		}
+	}
+	return routes
 }
 
 // RouteRequests puts load balancers in front of services, and finds each of their retries that has no effect.
