@@ -453,6 +453,7 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 			SetValue(&x.Result, mttf)
 		}
 	}
+	e.Notes = append(e.Notes, a.AddSurvivalRanges(half, e.Results)...)
 	e.Story, err = a.Story(half)
 	if err == nil || !answer.IsLimit(err) && half.Err() == nil {
 		return err

@@ -48,7 +48,8 @@ func (a *Analyzer) Ranges(ctx context.Context, target string) (*model.Result, er
 // AddRange adds its likely range to r, which is one of the results of a. It returns a note if the range is missing or
 // rough.
 func (a *Analyzer) AddRange(ctx context.Context, r *model.Result) []model.Diagnostic {
-	return a.addRanges(ctx, []model.Result{*r}, rangeOptions{}).notes()
+	results := []model.Result{*r}
+	return append(a.addRanges(ctx, results, rangeOptions{}).notes(), a.addSurvivalRanges(ctx, results, false /* patient */)...)
 }
 
 type rangeOptions struct {

@@ -3,7 +3,6 @@ package analyze
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math"
 	"slices"
 
@@ -25,31 +24,16 @@ func (a *Analyzer) FocusRanges(whole context.Context, x *summary.Focused) (*mode
 	if !known || v.Method == model.Simulated || x.Focus.Over > 0 {
 		return nil, nil
 	}
-	name := x.Target.Name
-	s := sampler{Analyzer: a, names: []string{name}, patient: true}
-	sample := func(s sampler, choices ...uncertainty.Choice) (values []float64, err error) {
-		all, err := s.solve(ctx, Question{Targets: s.names, Measures: []model.Measure{v.Measure}, At: v.At}, choices)
-		if err != nil {
-			return nil, err
-		}
-		for _, r := range all.of(name) {
-			found, known := r.Find(v.Measure)
-			if !known || quantity.Loose(found) || !quantity.Finite(found.Value) {
-				return nil, errors.New("a sample has no precise value")
-			}
-			if quantity.NeedsComplement(v) {
-				found = found.Not()
-			}
-			values = append(values, found.Value)
-		}
-		return values, nil
-	}
+	s := sampler{Analyzer: a, names: []string{x.Target.Name}, patient: true}
+	wanted := rangedValue{service: x.Target.Name, Value: v}
+	q := Question{Targets: s.names, Measures: []model.Measure{v.Measure}, At: v.At}
 
 	r := &model.Result{Target: x.Target}
 	params := uncertainty.Params(a.System)
 	for _, param := range params {
-		ends, err := sample(s, uncertainty.Choice{param: uncertainty.Low}, uncertainty.Choice{param: uncertainty.High})
-		if err != nil {
+		atEnds, err := s.solve(ctx, q, []uncertainty.Choice{{param: uncertainty.Low}, {param: uncertainty.High}})
+		ends := wanted.in(atEnds)
+		if err != nil || ends == nil {
 			return nil, whole.Err()
 		}
 		if !quantity.Same(ends[0], ends[1]) {
@@ -61,35 +45,22 @@ func (a *Analyzer) FocusRanges(whole context.Context, x *summary.Focused) (*mode
 		return cmp.Compare(math.Abs(q.High-q.Low), math.Abs(p.High-p.Low))
 	})
 
-	if len(params) == 1 { // If its effect has one direction, the ends of its range are those of the result.
-		var steps []uncertainty.Choice
-		for _, quantile := range []float64{0.001, uncertainty.Low, 0.2, 0.35, 0.5, 0.65, 0.8, uncertainty.High, 0.999} {
-			steps = append(steps, uncertainty.Choice{params[0]: quantile})
-		}
-		values, err := sample(s, steps...)
-		if err == nil && values[0] > values[len(values)-1] {
-			slices.Reverse(values)
-		}
-		if err == nil && slices.IsSorted(values) {
-			v.Note = ""
-			v.Range = &model.Range{Low: values[1], High: values[len(values)-2]}
-			r.Values = []model.Value{v}
-			return r, nil
-		}
-	}
-	choices := uncertainty.Choices(params)
 	hasty := s
 	hasty.patient = false
-	v.Note = "the combined range is estimated by sampling"
-	values, err := sample(hasty, choices...)
-	if err != nil && choices != nil {
-		v.Note = "the combined range is a rough estimate"
-		values, err = sample(s, choices[:uncertainty.FewestPoints]...)
-	}
-	if err != nil {
+	ranges, samples, err := rangeSampling{full: hasty, rough: s, most: uncertainty.Points}.run(ctx, q, []rangedValue{wanted})
+	if err != nil || ranges[0] == nil {
 		return nil, whole.Err()
 	}
-	v.Range = uncertainty.RangeOf(values)
+	v.Range = ranges[0]
+	v.ComplementRange = nil
+	switch samples {
+	case uncertainty.Points:
+		v.Note = "the combined range is estimated by sampling"
+	case uncertainty.FewestPoints:
+		v.Note = "the combined range is a rough estimate"
+	default:
+		v.Note = ""
+	}
 	r.Values = []model.Value{v}
 	return r, nil
 }

@@ -1,5 +1,5 @@
-// Package markers reads, for the commands, the markers that an import leaves in comments. The compiler has its own
-// reader in dsl/internal/markers.
+// Package markers reads, for the commands, the markers that an import or a fit leaves in comments. The compiler has
+// its own reader in dsl/internal/markers.
 package markers
 
 import "strings"
@@ -41,4 +41,21 @@ func SettingsIn(comment string) (service string, facts []string) {
 	}
 	fields := strings.Split(strings.TrimSuffix(list, "]"), "; ")
 	return fields[0], fields[1:]
+}
+
+const earlyFailures = "# [early-failures: "
+
+// MayHaveEarlyFailures reports whether a file is worth parsing for EarlyFailuresIn.
+func MayHaveEarlyFailures(text string) bool { return strings.Contains(text, earlyFailures) }
+
+// EarlyFailuresIn returns the parts of an [early-failures] comment: the param with a shape below 1, the oldest observed age,
+// and a sentence with advice. All are "" for any other comment.
+func EarlyFailuresIn(comment string) (param, oldest, advice string) {
+	rest, found := strings.CutPrefix(comment, earlyFailures)
+	if !found {
+		return "", "", ""
+	}
+	value, advice, _ := strings.Cut(rest, "]")
+	param, oldest, _ = strings.Cut(value, " ")
+	return param, oldest, strings.TrimSpace(advice)
 }

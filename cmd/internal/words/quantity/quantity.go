@@ -24,16 +24,19 @@ const (
 
 // Share formats a probability with three significant digits of the smaller of p and 1 - p: "99.9426 %", "4.68 %",
 // "1 - 5.25e-19", "5.25e-19". p.P is the probability, and p.Q is its complement.
-func Share(p model.Prob) string {
+func Share(p model.Prob) string { return ShareWithDigits(p, 3) }
+
+// ShareWithDigits is like Share, with any number of significant digits.
+func ShareWithDigits(p model.Prob, digits int) string {
 	switch {
 	case p.Q == 0:
 		return "100 %"
 	case p.P == 0:
 		return "0 %"
 	case p.Q < 0.5:
-		return writeComplement(p.Q, 3)
+		return writeComplement(p.Q, digits)
 	}
-	return writeShare(p.P, 3)
+	return writeShare(p.P, digits)
 }
 
 // ShortShare is like Share, but drops trailing zeros: "99.95 %", not "99.9500 %".

@@ -438,20 +438,6 @@ func inPercent(share float64) string {
 	return strconv.FormatFloat(math.Round(1e10*share)/1e8, 'f', -1, 64)
 }
 
-// addLikelyRange adds a line with the 90 % interval of the downtime, given the uncertainty of the params, and reports
-// whether it did. It adds nothing if the downtime has no range or the headline is about reliability.
-func (b *builder) addLikelyRange() bool {
-	down, known := b.service.finiteValue(model.Downtime)
-	hasRange := known && down.Range != nil && down.Range.Low != down.Range.High
-	if !hasRange || b.Measure == model.Reliability {
-		return false
-	}
-	const digits = 2 // the range comes from samples
-	times := quantity.DecimalDuration(down.Range.Low, digits) + " to " + quantity.DecimalDuration(down.Range.High, digits)
-	b.addLine("Likely range", "about "+times+" of downtime,", "given your ranges")
-	return true
-}
-
 // addWrongAnswersAndMaintenance adds a line for the share of wrong answers if it is certainly above 0, and a line for
 // the yearly downtime from announced maintenance if there is any.
 func (b *builder) addWrongAnswersAndMaintenance() {

@@ -81,7 +81,7 @@ func (p *Page) CopyRanges() {
 				continue
 			}
 			for m, v := range r.Measures {
-				v.Range = from.Measures[m].Range
+				v.Range = cmp.Or(from.Measures[m].Range, v.Range)
 				r.Measures[m] = v
 			}
 		}

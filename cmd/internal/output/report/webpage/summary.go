@@ -434,10 +434,16 @@ func (v *pageData) comparisonChart(services []summary.Service, all []summary.Key
 		t.addColumn(all[0].Numbers[column].Label, func(row int) string { return all[row].Numbers[column].Value })
 	}
 	t.addColumn("likely range of downtime", func(row int) string {
-		if !all[row].Sampled { // the service has no likely range
+		if !all[row].Sampled || measure == model.Reliability {
 			return ""
 		}
 		return likelyDowntime(&services[row])
+	})
+	t.addColumn("likely range of the chance", func(row int) string {
+		if chance := summary.LikelyChance(services[row].Result); chance != "" && measure == model.Reliability {
+			return quantity.Approx(chance)
+		}
+		return ""
 	})
 	t.addColumn("lost to downtime per month", func(row int) string { return downtimeCost(&services[row]) })
 	return t
