@@ -30,12 +30,13 @@ type fitFlags struct {
 	cli.OutputFlags
 	serverFlags
 	tableFlags
-	forecast  bool           // give the params ranges that forecast the next year
-	component string         // the name for all incidents of a table without a component column
-	deploys   int            // the number of all deploys in the period, good and bad
-	known     []string       // COMPONENT=KEY pairs, where KEY names an entry of `nines known`
-	units     map[string]int // the number of instances, by the name of the component
-	update    string         // the model file to write the results to, or ""
+	picture   cli.PictureFlags // --plot and the appearance of its chart
+	forecast  bool             // give the params ranges that forecast the next year
+	component string           // the name for all incidents of a table without a component column
+	deploys   int              // the number of all deploys in the period, good and bad
+	known     []string         // COMPONENT=KEY pairs, where KEY names an entry of `nines known`
+	units     map[string]int   // the number of instances, by the name of the component
+	update    string           // the model file to write the results to, or ""
 }
 
 // FitCommand defines `nines fit`.
@@ -81,10 +82,10 @@ A life table has one row per unit, such as a disk, with these columns:
   hours, days, ...  its age, or else the dates installed and removed
   state             failed or running
   count, entry, component and mode are optional
-nines fits a Weibull distribution to it, and says whether the units wear out.
-For other names, give --column the roles hours, days, months, years, age,
-failed, running, status, count, entry, installed, removed, id, component and
-mode.
+nines fits a Weibull distribution to it, says whether the units wear out, and
+prints the B10 life. For other names, give --column the roles hours, days,
+months, years, age, failed, running, status, count, entry, installed, removed,
+id, component and mode.
 
 With the URL of a Prometheus server, the incidents are each service's own
 outages, by default in the last 30 days. They come from service graph or Istio
@@ -95,7 +96,7 @@ metrics. If you have only request counters, use --error-ratio.`,
   nines fit incidents.csv --from 2025-01-01 --units pump=50
   nines fit stops.csv --column start=Halted --column minutes=Lost
   nines fit incidents.csv --known db=host.node
-  nines fit fans.csv --column 'age=km at 15000/y'
+  nines fit fans.csv --column 'age=km at 15000/y' --plot fans.svg
   nines fit http://localhost:9090 --update shop.nines`,
 		Args: cli.ExactArguments(1, "one CSV file or URL", "Run `nines fit TABLE.csv`, or use - for standard input."),
 	}
@@ -111,20 +112,27 @@ metrics. If you have only request counters, use --error-ratio.`,
 	flags.Func("units", "number of instances that a name covers, as `COMPONENT=N` (repeatable)", f.addUnits)
 	f.bindTable(c, lists.Unique(slices.Concat(history.Roles(), lives.Roles())))
 	flags.StringVar(&f.update, "update", "", "write the results to the params with the same names in the model `FILE`")
+	f.picture.BindPlot(c, "plot", "a life table and its fit")
 	f.serverFlags.bind(c)
 	f.bindMap(c)
 	f.bindErrorRatio(c)
 	c.PreRunE = func(c *cobra.Command, args []string) error {
+		if err := f.checkPicture(c); err != nil {
+			return err
+		}
 		return p.PlanWrites(c, args, cli.Destination{
 			Flag:     "output",
 			Updates:  f.update,
 			Replaces: cli.OwnModel,
 			IsOwn:    draft.IsFitOutput,
-		})
+		}, f.picture.Destination())
 	}
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		if isServer(args[0]) {
 			if err := rejectFlags(c, onlyForFiles, "component", "deploys", "units", "column", "dates", "decimal"); err != nil {
+				return err
+			}
+			if err := rejectFlags(c, onlyForLives, "plot"); err != nil {
 				return err
 			}
 			return fitServer(p, args[0], f)

@@ -16,6 +16,9 @@ import (
 	"nines/model/history"
 )
 
+// onlyForLives is a reason for rejectFlags.
+const onlyForLives = "applies only to a life table, which lists units with their ages"
+
 // fitLives runs `nines fit` on a life table.
 func fitLives(p *cli.Program, c *cobra.Command, table *lives.Table, f *fitFlags) error {
 	records, err := readLives(p, c, table, f)
@@ -33,10 +36,21 @@ func fitLives(p *cli.Program, c *cobra.Command, table *lives.Table, f *fitFlags)
 		return exit.Usage("Check the ages for a wrong unit, and for placeholders such as 0 or 99999.",
 			"Cannot estimate anything from %s, because its ages give values that are too extreme.", records.File)
 	}
+	var changes, absent []string
+	if f.update != "" {
+		text, changes, absent, err = updatedLives(p, f.update, all)
+		if err != nil {
+			return err
+		}
+	}
+	if err := drawLives(p, f, records, fits); err != nil {
+		return err
+	}
+	text = review.Mark(text, absent)
 	if f.update == "" {
-		err = p.Write(f.File, review.Mark(text, nil))
+		err = p.Write(f.File, text)
 	} else {
-		err = updateLives(p, f, all, review)
+		err = writeUpdated(p, f.update, f.File, text, changes)
 	}
 	if err != nil {
 		return err
@@ -84,16 +98,37 @@ func optionalDate(flag, value string) (time.Time, error) {
 	return periodBound(&history.History{}, flag, value)
 }
 
-// updateLives writes some lives into the model of --update.
-func updateLives(p *cli.Program, f *fitFlags, all []draft.Life, review *present.LifeReview) error {
-	text, err := readForUpdate(p, f.update)
+// updatedLives returns the text of a model with some lives, sentences about the changes, and the names of the lives that
+// the model has no place for.
+func updatedLives(p *cli.Program, file string, all []draft.Life) (text []byte, changes, absent []string, err error) {
+	text, err = readForUpdate(p, file)
 	if err != nil {
-		return err
+		return nil, nil, nil, err
 	}
-	text, changes, absent := draft.WithLives(text, all)
-	unused, err := fitted.UnusedLives(f.update, absent, len(all))
-	if err != nil {
-		return err
+	text, changes, absent = draft.WithLives(text, all)
+	unused, err := fitted.UnusedLives(file, absent, len(all))
+	return text, append(changes, unused...), absent, err
+}
+
+// checkPicture validates --plot and the flags for its appearance.
+func (f *fitFlags) checkPicture(c *cobra.Command) error {
+	switch f.picture.File {
+	case "":
+		return rejectFlags(c, "applies only to the chart of --plot", "size", "theme", "title")
+	case cli.Stdio:
+		return exit.Usage("Name a file, as in `--plot life.svg`.", "--plot cannot share standard output with the fit.")
 	}
-	return writeUpdated(p, f.update, f.File, review.Mark(text, absent), append(changes, unused...))
+	return f.picture.InferFormat()
+}
+
+// drawLives writes the chart of --plot, if that was given.
+func drawLives(p *cli.Program, f *fitFlags, records *lives.Records, fits []lives.Fit) error {
+	if f.picture.File == "" {
+		return nil
+	}
+	picture := present.LifeChart(records, fits)
+	if picture == nil {
+		return exit.Usage("Leave out --plot.", "There is nothing to draw, because no unit in %s has failed.", records.File)
+	}
+	return p.Draw(picture, &f.picture)
 }

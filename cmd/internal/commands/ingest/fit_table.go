@@ -63,6 +63,9 @@ func fitTable(p *cli.Program, c *cobra.Command, file string, f *fitFlags) error 
 		}
 		return p.RejectFiles([]string{file}, diagnostics...)
 	}
+	if err := rejectFlags(c, onlyForLives, "plot"); err != nil {
+		return err
+	}
 	p.ShowDiagnostics(diagnostics, model.Note)
 	return fitIncidents(p, file, incidents, f)
 }
