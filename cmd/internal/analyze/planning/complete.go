@@ -28,6 +28,9 @@ var errInvalidRequirement = failure.Invalid("Run `nines check` to see it.",
 // p.Shortfall instead. unknown is the reason why some goal has no proposal, or nil.
 func (p *planner) complete(ctx context.Context, unknown error) error {
 	mayFallBack := p.opts.Scope == Reachable && unknown == nil && p.Plans != nil
+	if _, several := p.onlyProposal(); several != nil && p.opts.NeedsOne {
+		mayFallBack = false
+	}
 	if _, hasErrors := analyze.CheckDiagnostics(p.model); hasErrors {
 		if mayFallBack {
 			p.Shortfall = summary.InvalidRequirement

@@ -30,6 +30,8 @@ type Options struct {
 	Soften     []Softening // the dependencies that a plan may soften
 	Fewest     bool        // minimize the number of changes, regardless of prices and second vendors
 
+	NeedsOne bool // several proposals with steps cannot stand in for the whole plan, because one file is to be saved
+
 	Quick    bool            // stop a long search for the whole plan; see summary.WholePlan.IsStopped
 	Verdicts []model.Verdict // those of `nines check` on all requirements, if the caller has them
 

@@ -98,16 +98,33 @@ func TestProposalsStandInForAnError(t *testing.T) {
 
 // The limit on the cost pays for only one of the two spares.
 func TestProposalsStandInForAConflict(t *testing.T) {
-	found := planOf(t, `component a, b { fails every 30d repair 1h costs 400/mo }
-		service web { needs a }
-		service jobs { needs b }
-		slo web 99.995%
-		slo jobs 99.995%
-		require web.cost <= 1200/mo`, Options{Scope: Reachable})
-	_, _, err := found.Save(load.Stdin, true /* isStream */)
-	refusal, _ := errors.AsType[*failure.Error](err)
-	if found.Shortfall != summary.NoJointPlan || found.Status != model.Pass || refusal == nil || refusal.Kind != failure.Unmet {
-		t.Errorf("got %+v and %v", found, err)
+	found := planOf(t, twoSpares+"require web.cost <= 1200/mo", Options{Scope: Reachable})
+	if found.Shortfall != summary.NoJointPlan || found.Status != model.Pass {
+		t.Errorf("got %+v", found)
+	}
+}
+
+const twoSpares = `component a, b { fails every 30d repair 1h costs 400/mo }
+	service web { needs a }
+	service jobs { needs b }
+	slo web 99.995%
+	slo jobs 99.995%
+`
+
+// Two proposals cannot be saved, so the whole plan says what is in the way, and its search gets all the time.
+func TestSeveralProposalsDoNotStandInForAFile(t *testing.T) {
+	opts := Options{Scope: Reachable, NeedsOne: true}
+	found := planOf(t, twoSpares+"require web.cost <= 1200/mo", opts)
+	if found.Status != model.Fail || found.Whole == nil || found.Whole.Obstacles == nil {
+		t.Errorf("got %+v", found)
+	}
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	if err := proposed(t, twoSpares, opts).complete(ended, nil); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v", err)
+	}
+	if found := planOf(t, weakDB+"require nobody.mttf >= 1d", opts); found.Shortfall != summary.InvalidRequirement {
+		t.Errorf("one proposal must stand in, but got %+v", found)
 	}
 }
 

@@ -15,6 +15,8 @@ import (
 
 // This file writes a plan into the text of its model.
 
+const usedFileHint = "Exclude the components of other files with `--keep NAME`, or get the edits with `--format json`."
+
 // Save returns the text of the model with the plan, to be saved as the file destination. r.Status must not be model.Fail.
 //
 // One file cannot hold a whole plan that changes a used file. If the proposals can take its place, the text has their
@@ -26,7 +28,7 @@ func (r *Result) Save(destination string, isStream bool) (text []byte, instead *
 	}
 	proposal, err := r.onlyProposal()
 	if r.Whole != nil {
-		refusal := failure.Invalid("", "%s was not written, because the plan also changes a used file.", destination)
+		refusal := failure.Invalid(usedFileHint, "%s was not written, because the plan also changes a used file.", destination)
 		switch {
 		case r.scope == Reachable && r.statusOfProposals() == model.Fail:
 			refusal.Kind = failure.Unmet
@@ -65,12 +67,8 @@ func (r *Result) onlyProposal() (*model.Plan, error) {
 	}
 	isHeadline := func(name string) bool { return slices.Contains(r.headline, name) }
 	names = lists.Unique(append(lists.Filter(names, isHeadline), names...))
-	refusal := failure.Invalid("Choose one, for example with `--system "+model.ShellWord(names[0])+"`.",
+	return nil, failure.Invalid("Choose one, for example with `--system "+model.ShellWord(names[0])+"`.",
 		"`--write` needs a single plan, but there are plans for %s.", model.JoinNames(names))
-	if r.Shortfall == summary.NoJointPlan {
-		refusal.Kind = failure.Unmet
-	}
-	return nil, refusal
 }
 
 // changedModel returns the text of the model with the edits of a plan, to be saved as the file destination. The text
@@ -93,8 +91,7 @@ func (r *Result) changedModel(edits []model.Edit, destination string, isStream b
 	}
 	if otherFiles != nil {
 		slices.Sort(otherFiles)
-		return nil, failure.Invalid(
-			"Exclude the components of other files with `--keep NAME`, or get the edits with `--format json`.",
+		return nil, failure.Invalid(usedFileHint,
 			"`--write` saves only one file, but the plan also changes %s.", model.JoinNames(otherFiles))
 	}
 	changed, complete := r.text.WithSettings(changed) // writes in the values of --set and --scenario
