@@ -14,7 +14,7 @@ type jsonImproved struct {
 	Plans  []plan `json:"plans"`            // a plan for each service or system that has a target
 	Advice []plan `json:"advice,omitempty"` // the plans for missed requirements on outages, MTTF or reliability, if plans has a target for the availability; they have no effect on the exit code
 
-	Whole *wholePlan `json:"whole_plan,omitempty"` // the plan for all requirements together; if it is present, it alone decides the exit code and the written model
+	Whole *wholePlan `json:"whole_plan,omitempty"` // the plan for all requirements together, of which plans and advice are first drafts; if it is present, it decides the exit code and the written model, except that --write saves the changes of plans if it would have to change a used file
 }
 
 type plan struct {
