@@ -10,13 +10,14 @@ import (
 // TestRefitEqualsFit goes from each set of modes to each other. The update must give the clauses of a first fit, keep the
 // user's own, say nothing twice, and be final.
 func TestRefitEqualsFit(t *testing.T) {
-	constant := func(label string) LifeMode { return LifeMode{Label: label, Every: hours(5000)} }
+	constant := LifeMode{Every: hours(5000)} // A mode with too few failures for a shape loses its label.
 	sets := [][]LifeMode{
 		{wearing("")},
 		{wearing("seal")},
 		{wearing("seal"), wearing("shaft")},
-		{constant("seal"), wearing("shaft")},
-		{wearing("seal"), constant("shaft")},
+		{wearing("seal"), wearing("")},
+		{wearing("shaft"), constant},
+		{wearing("seal"), constant},
 	}
 	pump := func(modes []LifeMode) []Life { return []Life{{Name: "pump", Unit: "h", Modes: modes}} }
 	clause := regexp.MustCompile(`fails ("\w+" )?every (weibull\(.*?\)|\S+)`)
@@ -28,10 +29,6 @@ func TestRefitEqualsFit(t *testing.T) {
 	}
 	for _, from := range sets {
 		for _, to := range sets {
-			// A clause at a constant rate looks like one of the user's, so it stays when its mode leaves the table.
-			if len(to) < len(from) && slices.ContainsFunc(from, func(m LifeMode) bool { return !m.HasShape() }) {
-				continue
-			}
 			before := fit(from)
 			text, changes, _ := WithLives(before, pump(to))
 			check(t, text, changes)
