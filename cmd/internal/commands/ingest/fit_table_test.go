@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -43,6 +44,31 @@ func TestKindOfTable(t *testing.T) {
 		output, messages, err := fitText(c.table)
 		if (err != nil) != (c.fit == "") || !strings.Contains(output, c.fit) || strings.Contains(messages, hint) != c.hasHint {
 			t.Errorf("%q gives %v: %s\n%s", c.table, err, messages, output)
+		}
+	}
+}
+
+// TestAdviceLeadsToALife checks that the flags which an error proposes for units are enough for a fit.
+func TestAdviceLeadsToALife(t *testing.T) {
+	advice := regexp.MustCompile(`If each row is a unit with its age, add [^.]*`)
+	flag := regexp.MustCompile("`--column '?([^`']*)")
+	for _, date := range []string{"built", "start"} {
+		for _, age := range [][2]string{{"hours", ""}, {"duration", ""}, {"age", ""}, {"age", "d"}, {"km", ""}} {
+			for _, states := range [][3]string{{"state", "failed", "preventive"}, {"state", "F", "S"}, {"censored", "0", "1"}} {
+				table := fmt.Sprintf("%s,%s,%s\n2025-01-05,200%s,%s\n2025-03-01,300%s,%s\n",
+					date, age[0], states[0], age[1], states[1], age[1], states[2])
+				_, messages, err := fitText(table)
+				if err == nil { // It is also a table of incidents.
+					continue
+				}
+				var flags []string
+				for _, m := range flag.FindAllStringSubmatch(advice.FindString(messages), -1) {
+					flags = append(flags, "--column", m[1])
+				}
+				if output, more, _ := fitText(table, flags...); !strings.Contains(output, "1 of 2 units failed") {
+					t.Errorf("%q with %q gives %s", table, flags, more)
+				}
+			}
 		}
 	}
 }

@@ -99,11 +99,11 @@ func isLife(words []string) bool {
 // isOutageLength reports whether a name such as "time to restore" gives the lengths of outages. "Hours between outages"
 // and "time to outage" do not.
 func isOutageLength(words []string) bool {
-	if isLife(words) || hasAny(words, "between", "before", "since", "until", "uptime") {
+	if isLife(words) || hasAny(words, "between", "before", "since", "until", "till", "without", "free", "uptime") {
 		return false
 	}
 	return hasAny(words, "restore", "restoration", "recover", "recovery", "resolve", "resolution", "mitigate", "fix", "ttr") ||
-		hasAny(words, "outage", "incident", "down", "alert", "unavailable", "offline") && !hasAny(words, "to", "at")
+		hasAny(words, "outage", "incident", "down", "alert", "unavailable", "offline") && !hasAny(words, "to", "at", "break")
 }
 
 // isAboutIncidents reports whether a name is usual in a table of incidents, and rare in a life table.

@@ -1,6 +1,8 @@
 package lives
 
 import (
+	"encoding/binary"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -12,8 +14,8 @@ import (
 
 // This file finds out how many units each row has, and warns if a count may have been dropped or multiplied.
 
-// dropDoubtfulCount leaves out a count with one of the looseCountNames, and warns, if each row names a unit or if some cell
-// is no positive whole number.
+// dropDoubtfulCount leaves out a count with one of the looseCountNames, and warns, if each row names a unit, if some cell
+// is no positive whole number, or if it counts events in rows that are otherwise the same.
 func (t *Table) dropDoubtfulCount() {
 	c := t.columns["count"]
 	isLoose := func(name string) bool { return strings.ReplaceAll(name, " ", "") == strings.Join(c.words, "") }
@@ -24,10 +26,31 @@ func (t *Table) dropDoubtfulCount() {
 		n := wholeNumber(v.Text)
 		return n == 0 || n > 1 && t.columns["id"] != nil
 	}
-	if slices.ContainsFunc(c.values, isDoubtful) {
+	countsEvents := hasAny(c.words, "event", "events") && slices.ContainsFunc(c.values, isSeveral)
+	if slices.ContainsFunc(c.values, isDoubtful) || countsEvents && t.repeatsRowsApartFrom(c) {
 		delete(t.columns, "count")
 		t.warnOfDropped(c.index)
 	}
+}
+
+func isSeveral(v history.Cell) bool { return wholeNumber(v.Text) > 1 }
+
+// repeatsRowsApartFrom reports whether two rows have the same cells in all roles but one.
+func (t *Table) repeatsRowsApartFrom(ignored *column) bool {
+	isLeftOut := func(c *column) bool { return c == ignored || c.rows == nil }
+	columns := slices.DeleteFunc(slices.Collect(maps.Values(t.columns)), isLeftOut)
+	seen := map[string]bool{}
+	for row := range t.lines {
+		var key []byte
+		for _, c := range columns {
+			key = binary.AppendUvarint(key, uint64(c.rows[row]))
+		}
+		if seen[string(key)] {
+			return true
+		}
+		seen[string(key)] = true
+	}
+	return false
 }
 
 // readCount returns a function that gives the number of units in a row. A column `n` with consecutive numbers may

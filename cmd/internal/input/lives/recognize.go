@@ -35,13 +35,14 @@ func (t *Table) Resembles() bool {
 		return false
 	case isLife(age.words) || t.intervalColumn() != nil || t.columns["failed"] != nil || t.columns["running"] != nil:
 		return true
-	case t.hasRunningWords():
+	case t.hasWordsFor(running):
 		return true
 	case entry != nil: // A start and a duration describe an incident.
 		return !hasAny(entry.words, "start")
 	}
+	isAlone := len(t.header) == 1 && !strings.ContainsAny(t.header[0], ",;|\t") // `t,d` is two unknown names
 	return states["0"] || states["1"] || states["f"] || states["failed"] || t.columns["id"] != nil ||
-		t.columns["count"] != nil || t.columns["mode"] != nil || len(t.header) == 1 || len(t.header) == 2 && len(states) > 0
+		t.columns["count"] != nil || t.columns["mode"] != nil || isAlone || len(t.header) == 2 && len(states) > 0
 }
 
 // outageSign returns the quoted name of a column which suggests that the times are the lengths of outages, or "".
@@ -54,6 +55,8 @@ func (t *Table) outageSign() string {
 	case installed != nil:
 		isVague = hasAny(installed.words, "seen")
 	case age == nil || len(t.mayBeAge) > 1 || isLife(age.words):
+		return ""
+	case t.hasWordsFor(failed) && t.hasWordsFor(running): // Only units fail or run.
 		return ""
 	case isOutageLength(age.words):
 		return age.name
@@ -75,7 +78,7 @@ func (t *Table) hasSurvivors() bool {
 		return v.Text == "" || isTruth && !truth || stateNamed[wordOf(v.Text)] == running
 	}
 	c := t.columns["failed"]
-	return t.columns["running"] != nil || t.hasRunningWords() || c != nil && slices.ContainsFunc(c.values, isSurvivor)
+	return t.columns["running"] != nil || t.hasWordsFor(running) || c != nil && slices.ContainsFunc(c.values, isSurvivor)
 }
 
 // IsEmpty reports whether the table has the header of a life table, but no rows.
@@ -125,10 +128,10 @@ func (t *Table) stateWords() map[string]bool {
 	return words
 }
 
-// hasRunningWords reports whether the column `status` says of some unit that it has not failed.
-func (t *Table) hasRunningWords() bool {
+// hasWordsFor reports whether the column `status` gives some unit a state.
+func (t *Table) hasWordsFor(s state) bool {
 	for word := range t.stateWords() {
-		if stateNamed[word] == running {
+		if stateNamed[word] == s {
 			return true
 		}
 	}
@@ -141,16 +144,14 @@ func (t *Table) HasLifeStates() bool {
 	c := t.columns["running"]
 	isCensored := c != nil && slices.Contains(c.words, "censored")
 	hasTimes := t.columns["age"] != nil || t.columns["entry"] != nil && t.columns["end"] != nil
-	return hasTimes && (isCensored || states["f"] && (states["s"] || states["c"]) && !t.hasOtherCodes())
+	return hasTimes && (isCensored || states["f"] && (states["s"] || states["c"]) && !t.hasOtherReasons())
 }
 
-// hasOtherCodes reports whether the column `status` has a reason, or a short code, that is no state. F and C are then
+// hasOtherReasons reports whether the states come from a column `reason` that also has other values. F and C are then
 // only two of its codes.
-func (t *Table) hasOtherCodes() bool {
-	const longestCode = 3
+func (t *Table) hasOtherReasons() bool {
 	for word := range t.stateWords() {
-		isCode := len(word) <= longestCode && strings.ContainsFunc(word, unicode.IsLetter)
-		if word != "" && stateNamed[word] == unknown && (isCode || isReason(t.columns["status"])) {
+		if word != "" && stateNamed[word] == unknown && isReason(t.columns["status"]) {
 			return true
 		}
 	}
@@ -162,18 +163,67 @@ func (t *Table) HasAgesAndStates() bool { return t.columns["age"] != nil && t.co
 
 // Hint returns a sentence for the error about a table that was not read as a life table, or "" if it is clearly none.
 func (t *Table) Hint() string {
-	hasStates := t.columns["failed"] != nil || t.columns["running"] != nil || t.hasRunningWords()
+	hasStates := t.columns["failed"] != nil || t.columns["running"] != nil || t.hasWordsFor(running)
 	if t.columns["age"] == nil || t.columns["total"] != nil || !hasStates || t.outageSign() != "" {
 		return ""
 	}
-	return "If each row is a unit with its age, add " + t.flag("age", t.columns["age"]) + "."
+	flags := t.ageFlags()
+	if t.lacksUnit() { // Incidents can have `hours` too.
+		flags = append(flags, t.stateFlag())
+	} else if !t.measuresUsage() {
+		flags = append(flags, t.flag("age", t.columns["age"]))
+	}
+	return "If each row is a unit with its age, add " + lists.And(flags) + "."
+}
+
+// measuresUsage reports whether the name of the ages shows that they are no times.
+func (t *Table) measuresUsage() bool {
+	return t.ageRole == "age" && t.rate == "" && hasAny(t.columns["age"].words, usageWords...)
+}
+
+// lacksUnit reports whether the ages are plain numbers, of which nothing says what they measure.
+func (t *Table) lacksUnit() bool {
+	age := t.columns["age"]
+	return t.ageRole == "age" && t.rate == "" && !t.measuresUsage() && unitIn(age.words).size == 0 &&
+		!strings.ContainsFunc(t.samples[age.index], unicode.IsLetter)
+}
+
+// ageFlags returns the flags without which the column of the ages cannot be read.
+func (t *Table) ageFlags() (flags []string) {
+	switch {
+	case t.measuresUsage():
+		flags = append(flags, t.rateFlag()+" (with your rate of usage)")
+	case t.lacksUnit():
+		flags = append(flags, t.flag("hours", t.columns["age"])+" (or `days`, `months` or `years`)")
+	}
+	if entry := t.columns["entry"]; entry != nil && t.isDated(entry.index) {
+		flags = append(flags, "`--column entry=`")
+	}
+	return flags
+}
+
+// stateColumn returns the column that has the states, or nil.
+func (t *Table) stateColumn() *column {
+	return cmp.Or(t.columns["running"], t.columns["failed"], t.columns["status"])
+}
+
+// stateFlag returns the flag that chooses the stateColumn, and so makes the table a life table.
+func (t *Table) stateFlag() string {
+	switch c := t.stateColumn(); {
+	case c.role != "status":
+		return t.flag(c.role, c)
+	case t.hasWordsFor(failed) || t.hasWordsFor(running):
+		return t.flag("failed", c)
+	default:
+		return t.flag("failed", c) + " (or `running`, if 1 means that a unit still runs)"
+	}
 }
 
 // Ambiguity returns the error for a table with ages and states that could also be read as incidents.
 func (t *Table) Ambiguity() model.Diagnostic {
 	entry, end := t.columns["entry"], t.columns["end"]
 	age := cmp.Or(t.columns["age"], end)
-	state := cmp.Or(t.columns["running"], t.columns["failed"], t.columns["status"])
+	state := t.stateColumn()
 	start := "--column start=NAME"
 	if index := t.datedColumn(); index >= 0 {
 		start = history.ColumnFlag("start", t.header, index)
@@ -184,17 +234,12 @@ func (t *Table) Ambiguity() model.Diagnostic {
 	switch {
 	case entry != nil && end != nil && t.isDated(entry.index):
 		flags = append(flags, t.flag("installed", entry), t.flag("removed", end))
-	case t.ageRole == "age" && unitIn(age.words).size == 0:
-		flags = append(flags, t.flag("hours", age)+" (or `days`, `months` or `years`)")
+	case t.columns["age"] != nil:
+		flags = t.ageFlags()
+	case t.ageRole == "age" && unitIn(end.words).size == 0:
+		flags = append(flags, t.flag("hours", end)+" (or `days`, `months` or `years`)")
 	}
-	switch states := t.stateWords(); {
-	case state.role != "status":
-		flags = append(flags, t.flag(state.role, state))
-	case states["f"]:
-		flags = append(flags, t.flag("failed", state))
-	default:
-		flags = append(flags, t.flag("failed", state)+" (or `running`, if 1 means that a unit still runs)")
-	}
+	flags = append(flags, t.stateFlag())
 	return model.Diagnostic{
 		Severity: model.Error,
 		Code:     errorCode,

@@ -31,6 +31,13 @@ func TestOutagesAreNoLives(t *testing.T) {
 		"service,life (minutes),event|a,14,failure":           "",
 		"minutes in service,event|14,failure":                 "",
 		"hours between outages,event|900,failure":             "",
+		"outage hours,state|9,failed|20,running":              "",
+		"outage hours,state|9,failed|20,failed":               "`outage hours`",
+		"outage hours,state|9,over|20,running":                "`outage hours`",
+		"hours till down,failed|9,1|20,0":                     "",
+		"break down hours,failed|9,1|20,0":                    "",
+		"incident-free days,failed|9,1|20,0":                  "",
+		"days without outage,failed|9,1|20,0":                 "",
 		"hours to outage,event|900,failure":                   "",
 		"time to restore,hours,event|14,900,failure|3,50,yes": "",
 	} {
@@ -40,18 +47,27 @@ func TestOutagesAreNoLives(t *testing.T) {
 	}
 }
 
-// TestCodesAreNoStates checks that F and C among other codes raise no question.
+// TestCodesAreNoStates checks that F and C among other reasons raise no question.
 func TestCodesAreNoStates(t *testing.T) {
 	for text, want := range map[string]bool{
 		"minutes,reason|1,F|2,C|3,":         true,
 		"minutes,reason|1,F|2,C|3,M":        false,
 		"minutes,reason|1,F|2,C|3,operator": false,
-		"minutes,status|1,F|2,C|3,OP":       false,
+		"minutes,status|1,F|2,C|3,OP":       true,
 		"minutes,status|1,F|2,S|3,unclear":  true,
 		"minutes,status|1,F|2,S|3,?":        true,
 	} {
 		if got := scan(text).HasLifeStates(); got != want {
 			t.Errorf("%s: got %v", text, got)
+		}
+	}
+}
+
+// TestUnknownNamesAreNotOneColumn checks that a header is not taken for one name because it ends in a unit.
+func TestUnknownNamesAreNotOneColumn(t *testing.T) {
+	for text, want := range map[string]bool{"t,d|100,1": false, "t;d|100;1": false, "t (d)|100": true} {
+		if table := scan(text); (table != nil && table.Resembles()) != want {
+			t.Errorf("%s: want %v", text, want)
 		}
 	}
 }
