@@ -65,6 +65,36 @@ func TestMeasuredStrengths(t *testing.T) {
 	}
 }
 
+// TestRetryTakesItsSuppression starts from a measured retry that has no effect, because its callee has no errors.
+func TestRetryTakesItsSuppression(t *testing.T) {
+	fit := &history.Fit{Monitored: true}
+	metrics := func(retries int, errors float64) *topology.Topology {
+		call := topology.Call{To: "db", Hits: 1, Retries: retries, Measured: true, Evidence: "it was seen"}
+		services := []topology.Service{{Name: "web", Calls: []topology.Call{call}}, {Name: "db", Errors: &errors}}
+		return &topology.Topology{Monitored: true, Services: services}
+	}
+	update := func(text []byte, top *topology.Topology, checks ...string) []byte {
+		t.Helper()
+		updated, changes := draft.UpdateMonitored(text, top, fit)
+		checkModel(t, updated, changes, checks)
+		if again, changes := draft.UpdateMonitored(updated, top, fit); string(again) != string(updated) || changes != nil {
+			t.Errorf("a second update has the changes %q:\n%s", changes, again)
+		}
+		return updated
+	}
+	text := draft.NewMonitored(metrics(2, 0), fit)
+	update(text, metrics(2, 0), "ignore W141", "!Removed")
+	update(text, metrics(0, 0), "!ignore W141", "!needs db retry 2 #", "Removed a comment")
+	update(text, metrics(2, 0.01), "!ignore W141", "needs db retry 2 #")
+	update(update(text, metrics(3, 0), "ignore W141"), metrics(0, 0), "!ignore W141")
+	for _, words := range []string{"$0 Ask Ann.", "# nines: ignore W141 Ask Ann."} {
+		updated, _ := draft.UpdateMonitored(edit(t, text, "# nines: ignore W141.*", words), metrics(0, 0), fit)
+		if !strings.Contains(string(updated), "Ask Ann.") {
+			t.Errorf("the user's words are lost in\n%s", updated)
+		}
+	}
+}
+
 // TestPlaceholderGoesUnlessEdited shows the address of a database, after each kind of edit of its placeholder.
 func TestPlaceholderGoesUnlessEdited(t *testing.T) {
 	hidden := draft.New(shopWith(func(s system) {

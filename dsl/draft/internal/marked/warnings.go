@@ -3,8 +3,10 @@ package marked
 import (
 	"bytes"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"nines/dsl"
 	"nines/dsl/draft/internal/spell"
@@ -99,4 +101,26 @@ func SuppressWarnings(text []byte) []byte {
 func SuppressionOf(d model.Diagnostic) string {
 	const longestSummary = 400 // characters
 	return fmt.Sprintf("# nines: ignore %s %s", d.Code, spell.OneLineUpTo(d.Summary, longestSummary))
+}
+
+// retrySuppression matches the SuppressionOf the warning that a retry has no effect, with no words of the user's after it.
+var retrySuppression = regexp.MustCompile("^# nines: ignore W141 `retry \\d+` has no effect on the results: " +
+	`([^.]|\.\S)+\.( The same is true in \d+ other places\.)?\s*$`)
+
+// WithoutStaleRetrySuppressions returns a model without the generated comments about retries that suppress nothing.
+func WithoutStaleRetrySuppressions(text []byte) (updated []byte, changes []string) {
+	const suppressesNothing = "N311"
+	doc := Read(text)
+	diagnostics := sync.OnceValue(func() []model.Diagnostic {
+		_, all := dsl.Load("", text, dsl.Options{})
+		return all
+	})
+	for _, c := range doc.File.Comments {
+		isStale := func(d model.Diagnostic) bool { return d.Code == suppressesNothing && d.Pos.Line == c.Pos.Line }
+		if retrySuppression.MatchString(c.Text) && slices.ContainsFunc(diagnostics(), isStale) {
+			doc.RemoveComment(c)
+			doc.Report("Removed a comment that ignored W141 for a retry, because that warning is gone.")
+		}
+	}
+	return ApplyEdits(doc.File, text, doc.Edits), slices.Compact(doc.Changes)
 }
