@@ -52,6 +52,12 @@ func (u *update) renewUnknownCalls(next *marked.Model) {
 			continue
 		}
 		names = slices.DeleteFunc(names, func(name string) bool { return wasInFiles(name) && !isInFiles[name] })
+		for _, name := range names {
+			if u.hasCalledPods(name) {
+				u.doc.Report("Removed %s from the [unknown-calls] comment, because the files call its pods.", name)
+			}
+		}
+		names = slices.DeleteFunc(names, u.hasCalledPods)
 		var added []string
 		for _, name := range u.drafter.Topology.Unconnected() {
 			if name = u.drafter.NameOf(name); u.doc.Added[name] {
@@ -65,4 +71,14 @@ func (u *update) renewUnknownCalls(next *marked.Model) {
 			next.Replace(c, "# "+now.String()+marker.TextAfter(c.Text))
 		}
 	}
+}
+
+// hasCalledPods reports whether the model keeps the calls to an operator's service as calls to placeholders for its pods.
+func (u *update) hasCalledPods(name string) bool {
+	for pod, owner := range u.drafter.Topology.PodOwners {
+		if s := u.drafter.Services[pod]; s != nil && s.External && u.drafter.NameOf(owner) == name {
+			return true
+		}
+	}
+	return false
 }

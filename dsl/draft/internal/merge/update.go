@@ -10,6 +10,7 @@ import (
 	"nines/dsl/draft/internal/gaps"
 	"nines/dsl/draft/internal/generate"
 	"nines/dsl/draft/internal/marked"
+	"nines/dsl/draft/internal/marker"
 	"nines/dsl/draft/internal/naming"
 	"nines/dsl/draft/internal/reading"
 	"nines/dsl/draft/internal/spell"
@@ -94,6 +95,8 @@ func updateOnce(original []byte, t *topology.Topology, corrections *earlier.Corr
 	}
 	if u.addedCall {
 		u.updateUnknownCalls()
+	} else if slices.ContainsFunc(u.doc.MarkedNames(marker.UnknownCalls), u.hasCalledPods) {
+		u.renewUnknownCalls(u.doc)
 	}
 	u.handleRemoved()
 	u.saveSettings()
