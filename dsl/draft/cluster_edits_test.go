@@ -25,6 +25,51 @@ func TestStoresOnOneHostStayApart(t *testing.T) {
 	}
 }
 
+func TestSecondStoreOnAHost(t *testing.T) {
+	const asked = "fails only together with"
+	for services, checks := range map[string][]string{
+		clientsOf("redis://host.docker.internal:6379", "mysql://host.docker.internal:3306/x"): {"MySQL " + asked + " Redis"},
+
+		clientsOf("redis://a mysql://a/x", "postgres://a/x"):            {"MySQL " + asked + " Redis", "PostgreSQL " + asked + " Redis"},
+		clientsOf("a:9092,b:9092", "a:11211,b:11211"):                   {`a "Kafka"`, `b "Kafka"`, "Memcached " + asked + " Kafka"},
+		clientsOf("a:9092,b:9092,c:9092", "mongodb://a,b,c"):            {`a "MongoDB"`, `b "Kafka"`, "!" + asked},
+		clientsOf("a:9092,b:9092", "redis://a", "mysql://a/x"):          {`a "MySQL"`, `b "Kafka"`, "Redis " + asked + " MySQL"},
+		clientsOf("a:9092,b:9092", "mongodb://a,c"):                     {`a "Kafka"`, `c "MongoDB"`, "!" + asked},
+		clientsOf("valkey:7000", "redis://valkey"):                      {"!" + asked},
+		clientsOf("kafka1:9092", "redis://kafka1"):                      {"Redis " + asked + " Kafka"},
+		clientsOf("redis://a", "a:6379", "http://a:8080"):               {"!" + asked},
+		clientsOf("redis://a", "mysql://a/x") + "\n  a: {image: redis}": {"!" + asked},
+	} {
+		top := decodeServices(t, services)
+		text := draft.New(top)
+		if updated := settledUpdate(t, text, top, checks...); string(updated) != string(text) {
+			t.Errorf("an update changes the draft to\n%s", updated)
+		}
+	}
+}
+
+// TestSecondStoreInAnOlderDraft updates an edited draft that has no question about the second store.
+func TestSecondStoreInAnOlderDraft(t *testing.T) {
+	top := decodeServices(t, clientsOf("redis://a", "mysql://a/x"))
+	silent := *top
+	silent.HostLists = topology.HostLists{}
+	text := editedModel(t, draft.New(&silent), "managed repair 1h", "managed repair 7h")
+	if updated := settledUpdate(t, text, top, "with its next change: The draft assumes that MySQL"); string(updated) != string(text) {
+		t.Errorf("an update changes the draft to\n%s", updated)
+	}
+	more := decodeServices(t, clientsOf("redis://a", "mysql://a/x", "redis://a"))
+	settledUpdate(t, text, more, "repair 7h", "[assumed] MySQL fails only together with Redis")
+}
+
+func TestSecondStoreInTerraform(t *testing.T) {
+	c := &topology.Cloud{Parts: []topology.Part{
+		{Name: "web", Kind: topology.Workload, Instance: "vm", Instances: 1, Zones: 1, Calls: []topology.Call{{To: "box"}}},
+		{Name: "box", Title: "Redis", Kind: topology.Hosted},
+	}}
+	c.HostLists.Add(topology.Address{Host: "box.example.com", Kind: "MySQL", Certain: true}, "box", "Redis")
+	checkModel(t, draft.NewCloud(c), nil, []string{"MySQL fails only together with Redis"})
+}
+
 func TestRewordedQuestionKeepsItsPlaceholder(t *testing.T) {
 	top := decodeServices(t, clientsOf("mongodb://m0,m1,m2"))
 	separate := *top
@@ -49,8 +94,8 @@ func TestWeakenedPodsGetNoHardDependency(t *testing.T) {
 	unresolved := decode("unknown")
 	unresolved.HostLists.Callees = nil
 	for edit, checks := range map[string][]string{
-		"optional logs-0, logs-1":       {"optional logs-0, logs-1 }", "!Added"},
-		"needs logs-0 else logs-1":      {"needs logs-0 else logs-1 }", "!Added"},
+		"optional logs-0, logs-1":       {"optional logs-0, logs-1 }", "!Added", "![unknown-calls:", "Removed logs from"},
+		"needs logs-0 else logs-1":      {"needs logs-0 else logs-1 }", "!Added", "![unknown-calls:"},
 		"needs logs-0\noptional logs-1": {"Added `needs logs` to web", "optional logs-1", "!component logs-0"},
 	} {
 		settledUpdate(t, editedModel(t, draft.New(unresolved), "needs logs-0, logs-1", edit), decode("logs-svc"), checks...)

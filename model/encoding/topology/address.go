@@ -269,7 +269,8 @@ func (l *addressList) add(words []string, text hostText) {
 		a.Certain = false
 	}
 	isListed := slices.ContainsFunc(*l, func(other Address) bool {
-		return other.Host == host && other.Port == port && (other.For == a.For || a.For == unneeded)
+		isOtherStore := port == 0 && a.Kind != "" && a.Kind != other.Kind // each has its default port
+		return other.Host == host && other.Port == port && !isOtherStore && (other.For == a.For || a.For == unneeded)
 	})
 	if len(*l) < maxHosts && !isListed {
 		*l = append(*l, a)

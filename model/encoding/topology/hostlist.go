@@ -2,6 +2,7 @@ package topology
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -13,40 +14,82 @@ type HostLists struct {
 	Callees map[string][]string // the names of the callees of each list, by its store and first host
 
 	// borrowed has, for a list or a single address, its first callee that is another store on the same host.
-	borrowed map[string]string
+	borrowed map[string]guest
 }
+
+// A guest is a store whose address leads to the callee of another store.
+type guest struct{ store, callee string }
 
 // Add records that an address leads to the callee with a name and a title. It ignores an uncertain address.
 func (h *HostLists) Add(a Address, callee, title string) {
 	store := cmp.Or(a.Store, a.Kind)
-	if !a.Certain || store == "" {
+	if !a.Certain || store == "" || a.HostList == "" && isCompatibleStore(a.Host, title) {
 		return
 	}
 	if h.Callees == nil {
 		h.Callees = map[string][]string{}
-		h.borrowed = map[string]string{}
+		h.borrowed = map[string]guest{}
 	}
 	list := store + " " + cmp.Or(a.HostList, a.Host)
 	if isOtherStore := !slices.Contains([]string{"", "database", store, a.Software()}, title); isOtherStore {
-		h.borrowed[list] = cmp.Or(h.borrowed[list], callee)
+		h.borrowed[list] = cmp.Or(h.borrowed[list], guest{store: store, callee: callee})
 	} else if a.HostList != "" {
 		h.Callees[list] = append(h.Callees[list], callee)
 	}
 }
 
+// isCompatibleStore reports whether a host is named after a store that has no port of its own, because it speaks the
+// protocol of another, as Valkey does.
+func isCompatibleStore(host, title string) bool {
+	return title == Address{Host: host}.Software() && !slices.Contains(slices.Collect(maps.Values(defaultPorts)), title)
+}
+
 // Joinable returns the callees of each list that can count as one. If a store has no callee of its own, because another
 // store has all its hosts, one of those is left out to stand for it.
 func (h HostLists) Joinable() (lists [][]string) {
-	isApart := map[string]bool{}
-	for list, callee := range h.borrowed {
-		isApart[callee] = isApart[callee] || h.Callees[list] == nil
-	}
 	for _, callees := range h.Callees {
-		if rest := slices.DeleteFunc(slices.Clone(callees), func(name string) bool { return isApart[name] }); len(rest) > 0 {
+		if rest := slices.DeleteFunc(slices.Clone(callees), h.hasGuests); len(rest) > 0 {
 			lists = append(lists, rest)
 		}
 	}
 	return lists
+}
+
+// guestsOf returns the sorted titles of the stores that have no callee of their own, and lead to this one.
+func (h HostLists) guestsOf(callee string) (stores []string) {
+	for list, g := range h.borrowed {
+		if g.callee == callee && h.Callees[list] == nil {
+			stores = append(stores, g.store)
+		}
+	}
+	slices.Sort(stores)
+	return slices.Compact(stores)
+}
+
+func (h HostLists) hasGuests(callee string) bool { return h.guestsOf(callee) != nil }
+
+// StandsFor returns the title of the store for which a placeholder stands, given the title from its first address. It
+// also returns a question about each further store on its host.
+func (h HostLists) StandsFor(placeholder, title string) (_ string, questions []Question) {
+	guests := h.guestsOf(placeholder)
+	if guests == nil {
+		return title, nil
+	}
+	isFree := func(callee string) bool { return !h.hasGuests(callee) }
+	for _, callees := range h.Callees {
+		if slices.Contains(callees, placeholder) && slices.ContainsFunc(callees, isFree) { // that one stands for the cluster
+			title = guests[0]
+			guests = guests[1:]
+			break
+		}
+	}
+	for _, store := range guests {
+		q := Assume(placeholder, store+" fails only together with "+title+", because they share a host",
+			"declare a component for "+store+", and add it to the `needs` of its callers.")
+		q.CanWait = true
+		questions = append(questions, q)
+	}
+	return title, questions
 }
 
 // clusteredStores are the stores whose clients take a list of members. The servers of Memcached, in contrast, are shards.

@@ -19,6 +19,7 @@ import (
 // WithOnePlaceholder returns t with one placeholder for the undefined members of each cluster, beside those on which the
 // user has worked. obsolete maps the other placeholders of the model to the declarations that replace them.
 func WithOnePlaceholder(doc *marked.Model, t *topology.Topology) (_ *topology.Topology, obsolete map[string]string) {
+	t = withSharedHosts(t)
 	if len(t.HostLists.Callees) == 0 && len(t.PodOwners) == 0 {
 		return t, nil
 	}
@@ -67,6 +68,20 @@ func WithOnePlaceholder(doc *marked.Model, t *topology.Topology) (_ *topology.To
 	}
 	settlePods(doc, t, obsolete)
 	return t, obsolete
+}
+
+// withSharedHosts returns t with the titles and questions of the placeholders whose hosts have several stores.
+func withSharedHosts(t *topology.Topology) *topology.Topology {
+	shared := *t
+	shared.Services = slices.Clone(t.Services)
+	for i, s := range t.Services {
+		if s.External {
+			title, questions := t.HostLists.StandsFor(s.Name, s.Title)
+			shared.Services[i].Title = title
+			shared.Questions = append(slices.Clip(shared.Questions), questions...)
+		}
+	}
+	return &shared
 }
 
 // keepFormerName gives the new head s the name that the model has for its cluster, if only that member has left the files.

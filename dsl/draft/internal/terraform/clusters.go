@@ -15,6 +15,7 @@ import (
 // withOnePlaceholder returns c with one placeholder for the undeclared members of each cluster, beside those on which the
 // user has worked. last is the record of the last import into doc.
 func withOnePlaceholder(c *topology.Cloud, doc *marked.Model, last *marked.CloudRecord) *topology.Cloud {
+	c = withSharedHosts(c)
 	if len(c.HostLists.Callees) == 0 {
 		return c
 	}
@@ -60,6 +61,20 @@ func withOnePlaceholder(c *topology.Cloud, doc *marked.Model, last *marked.Cloud
 		joined.Parts[i].Calls = naming.Redirect(naming.Redirect(p.Calls, heads), renamed)
 	}
 	return &joined
+}
+
+// withSharedHosts returns c with the titles and questions of the placeholders whose hosts have several stores.
+func withSharedHosts(c *topology.Cloud) *topology.Cloud {
+	shared := *c
+	shared.Parts = slices.Clone(c.Parts)
+	for i, p := range c.Parts {
+		if p.Kind == topology.Hosted && p.Figure == "" {
+			title, questions := c.HostLists.StandsFor(p.Name, p.Title)
+			shared.Parts[i].Title = title
+			shared.Questions = append(slices.Clip(shared.Questions), questions...)
+		}
+	}
+	return &shared
 }
 
 // formerName returns the name that the model has for a cluster with some of the hosts, if the member with that name has
