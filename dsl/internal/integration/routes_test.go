@@ -227,3 +227,20 @@ func TestHitsOfAFailoverSpreadNoWrongAnswer(t *testing.T) {
 		{"service cell { needs pod, valve }\nservice s { runs cell x 4 switch 1s hits 20% }", 0.08},
 	})
 }
+
+// TestRouteOfAMemberThatCannotFail checks a member that has only a soft dependency. Half of the requests go to the other
+// member, and fail while its failure is hidden.
+func TestRouteOfAMemberThatCannotFail(t *testing.T) {
+	const text = `component db { fails every 1y repair 1h }
+		component valve { fails silent every 45d detect 5d repair 1s }
+		service lenient { optional db }
+		service cell { needs valve }
+		service s { runs 1 of (lenient, cell) switch 1s }`
+	checkRoutes(t, "", model.Unavailability, []routeCase{{text, 0.05}})
+	sys := dsltest.Load(t, text, dsl.Options{})
+	for node := range sys.Nodes {
+		if sys.Timed(node) && len(sys.Hard().Inside(node)) == 0 {
+			t.Errorf("the solver cannot find the state of %s, which has no parts", sys.NameOf(node))
+		}
+	}
+}
