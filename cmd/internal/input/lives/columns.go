@@ -99,8 +99,11 @@ func isLife(words []string) bool {
 // isOutageLength reports whether a name such as "time to restore" gives the lengths of outages. "Hours between outages"
 // and "time to outage" do not.
 func isOutageLength(words []string) bool {
-	if isLife(words) || hasAny(words, "between", "before", "since", "until", "till", "without", "free", "uptime") {
+	if isLife(words) || hasAny(words, "between", "before", "since", "without", "free", "uptime") {
 		return false
+	}
+	if hasAny(words, "until", "till") { // What follows is the end of the time.
+		return hasAny(words, "restored", "restoration", "recovered", "recovery", "resolved", "resolution")
 	}
 	return hasAny(words, "restore", "restoration", "recover", "recovery", "resolve", "resolution", "mitigate", "fix", "ttr") ||
 		hasAny(words, "outage", "incident", "down", "alert", "unavailable", "offline") && !hasAny(words, "to", "at", "break")

@@ -56,7 +56,7 @@ func (t *Table) outageSign() string {
 		isVague = hasAny(installed.words, "seen")
 	case age == nil || len(t.mayBeAge) > 1 || isLife(age.words):
 		return ""
-	case t.hasWordsFor(failed) && t.hasWordsFor(running): // Only units fail or run.
+	case hasAny(age.words, "down") && t.hasWordsFor(failed) && t.hasWordsFor(running): // as in "shut down hours"
 		return ""
 	case isOutageLength(age.words):
 		return age.name
