@@ -185,6 +185,45 @@ func TestEffects(t *testing.T) {
 	}
 }
 
+// The steps leave 10, 4 and 4 millionths of unavailability.
+func TestSimulatedEffectEndsAtTheVerdict(t *testing.T) {
+	const millionth = 1e-6 * model.Year
+	shop := model.Target{Name: "shop"}
+	step := func(before, after float64) model.Step {
+		return model.Step{Improvement: model.Improvement{Unavailability: after * 1e-6, Saved: (before - after) * millionth}}
+	}
+	for name, c := range map[string]struct {
+		service       string
+		measure       model.Measure
+		verdict, want float64
+	}{
+		"higher":          {"shop", model.Downtime, 5, 5},
+		"lower":           {"shop", model.Downtime, 3, 3},
+		"reverses a step": {"shop", model.Downtime, 11, 4},
+		"another service": {"jobs", model.Downtime, 5, 4},
+		"another measure": {"shop", model.MTTF, 5, 4},
+	} {
+		effect := model.Plan{
+			Target: shop,
+			Steps:  []model.Step{step(100, 10), step(10, 4), step(4, 4)},
+			After:  model.Value{Method: model.Simulated, Value: step(4, 4).Unavailability},
+		}
+		value := model.Value{Measure: c.measure, Method: model.Simulated, Value: c.verdict * millionth}
+		agreeWithVerdicts(&effect, &summary.WholePlan{
+			System: &model.System{Targets: []model.Target{{Name: c.service}}},
+			After:  []model.Verdict{{Requirement: new(model.Requirement), Value: &value}},
+		})
+		for i, want := range []model.Step{step(100, 10), step(10, c.want), step(c.want, c.want)} {
+			if got := effect.Steps[i]; math.Abs(got.Unavailability-want.Unavailability) > 1e-15 || math.Abs(got.Saved-want.Saved) > 1e-6 {
+				t.Errorf("%s: step %d saves %g s and leaves %g", name, i, got.Saved, got.Unavailability)
+			}
+		}
+		if effect.After.Value != effect.Steps[2].Unavailability {
+			t.Errorf("%s: the plan leaves %g", name, effect.After.Value)
+		}
+	}
+}
+
 func TestEffectsOnTheWorstGoals(t *testing.T) {
 	whole := planOf(t, `component a, b, c, d { fails every 30d repair 1h }
 		service met { needs a  slo 99% }
