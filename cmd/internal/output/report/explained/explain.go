@@ -274,10 +274,11 @@ func (r *Explained) next() layout.Block {
 	if r.Story.Missed() == nil || !r.IsEditable {
 		return layout.NextStep(r.nextStep())
 	}
+	missed := report.NewRequirements(r.Story.Missed(), r.Story.System)
 	if r.Selected {
-		return r.NextPlan(r.Chosen)
+		return r.NextPlan(r.Chosen, missed)
 	}
-	return r.NextPlan(nil)
+	return r.NextPlan(nil, missed)
 }
 
 // nextStep suggests the first that applies of `nines improve`, --importance and `nines eval --all`.
