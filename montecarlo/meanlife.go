@@ -35,7 +35,7 @@ func (l *meanLifeLimit) applies(m model.Measure) bool {
 
 // apply lowers those values that the mean life limits. They are the averages of the lives inMission.
 func (l *meanLifeLimit) apply(ctx context.Context, values []model.Value, inMission *lifeStudy) error {
-	atLeast := inMission.meanLength(l.simulation.Confidence).Low
+	atLeast := inMission.rules.LeastMeanLife(inMission.meanLength(l.simulation.Confidence).Low)
 	if l.meanLife != nil {
 		atLeast = max(atLeast, l.meanLife.Low)
 	}

@@ -19,6 +19,7 @@ func meanOfLives(t *testing.T, text string, mission float64, lives int) stats.Ve
 	p.BuildPools(x)
 	x.Stream.Start(1, 0, 0)
 	rules := LifeRules{FinalOutage: x.P.FinalOutage(), Mission: mission * simtest.Hour}
+	rules = x.WithSeries(rules, 0)
 	var mean stats.Vector
 	for range lives {
 		if hasEnded, isCut := x.RunWholeLife(rules, 1<<20); !hasEnded || isCut {
