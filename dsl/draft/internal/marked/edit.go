@@ -87,7 +87,7 @@ func (doc *Model) AppendClauses(b *Block, list string) {
 
 // RemoveNeed records an edit that removes item i from a `needs` clause, and reports whether it did.
 //
-// Removing the only item removes the whole clause, with a generated comment at the end of its line. But if addCalls has
+// Removing the only item removes the whole clause, with a generated comment at the end of its line. But if another edit has
 // appended names to that clause, they take the place of the item.
 //
 // It returns false if the removal would overlap another edit, or would remove a clause that the user has commented on.
@@ -104,7 +104,7 @@ func (doc *Model) RemoveNeed(needs *syntax.Needs, i int) bool {
 	}
 }
 
-// replaceWithAppended looks for the edit with which addCalls appends names after item, such as ", cart". If there is
+// replaceWithAppended looks for an edit that appends names after item, such as ", cart". If there is
 // one, it changes that edit so that the names replace item, and returns true.
 func (doc *Model) replaceWithAppended(item *syntax.Need) bool {
 	end := item.EndPos.Offset

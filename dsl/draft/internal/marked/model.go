@@ -91,7 +91,7 @@ type Model struct {
 	removedComments map[*syntax.Comment]bool
 }
 
-// Read returns an update, which collects edits to the model text. It parses the model and indexes its
+// Read returns a Model, which collects edits to the model text. It parses the model and indexes its
 // declarations and words. It ignores syntax errors.
 func Read(text []byte) *Model {
 	doc := &Model{

@@ -36,7 +36,7 @@ var (
 //   - Any other changed declaration is replaced. If the user has edited it, that version is kept as a comment.
 //     An edited param keeps its value.
 //   - A declaration that is gone is removed, unless it is a param, the user has edited it or something still refers to it.
-//   - Corrections of nines and new kinds of questions are treated as in [Update].
+//   - Corrections of nines and new kinds of questions are treated as in merge.Update.
 //
 // It returns ErrNotFromTerraform if the model has no marked.CloudRecord. It returns ErrOtherSystem if the last import
 // had two or more services and the files now have none of them.
