@@ -51,3 +51,21 @@ func TestHeedlessShare(t *testing.T) {
 		}
 	}
 }
+
+// TestErrorOfFrequenciesIsTheLarger checks that frequencies keep the errors that they share with probabilities, whatever
+// else they have. Only a hidden failure gives those errors here.
+func TestErrorOfFrequenciesIsTheLarger(t *testing.T) {
+	const text = `component n { fails silent every 10h detect 2h repair 1s }
+		service s { runs n x 2  maintenance every 100h for 5h rolling }`
+	sys, mistakes := dsl.Load("x.nines", []byte(text), dsl.Options{})
+	if sys == nil {
+		t.Fatal(mistakes)
+	}
+	m := &sys.Maintenances[0]
+	var surrogate Image
+	(&Division{System: sys}).addErrorsOfRandomTimes(&surrogate, sys, m)
+	ofFrequencies := heedlessRateError * heedlessShare(sys, m, modesOf(sys, takenParts(m)))
+	if surrogate.Error == 0 || math.Abs(surrogate.RateError-surrogate.Error-ofFrequencies) > 1e-12 {
+		t.Errorf("got the errors %g and %g, which should differ by %g", surrogate.Error, surrogate.RateError, ofFrequencies)
+	}
+}
