@@ -1,4 +1,4 @@
-package analyze_test
+package planning_test
 
 import (
 	"context"
