@@ -104,7 +104,7 @@ func SuppressionOf(d model.Diagnostic) string {
 }
 
 // retrySuppression matches the SuppressionOf the warning that a retry has no effect, with no words of the user's after it.
-var retrySuppression = regexp.MustCompile("^# nines: ignore W141 `retry \\d+` has no effect on the results: " +
+var retrySuppression = regexp.MustCompile(`^# nines: ignore W141 \x60retry \d+\x60 has no effect on the results: ` +
 	`([^.]|\.\S)+\.( The same is true in \d+ other places\.)?\s*$`)
 
 // WithoutStaleRetrySuppressions returns a model without the generated comments about retries that suppress nothing.
