@@ -262,16 +262,16 @@ service teller { needs db  hours mon-fri 08:00-18:00 }
 	return t.runSteps(name+", the plan",
 		func() error { return t.replaceModel(priced) },
 		func() error {
-			return t.expect("outcome", "With these 3 changes, downtime falls to 45.3 min per year")
+			return t.expect("outcome", "With these 3 changes, downtime is 50.3 min per year")
 		},
 		func() error { return t.expect("outcome", "450 EUR more per month") },
 		func() error { return t.picture(name + "-plan-wide") },
 		func() error { return t.pictureOnPhone(name + "-plan-narrow") },
 		t.useDesktopScreen,
-		func() error { return t.clickOn("#steps button") }, // applies the first change, which is free
-		func() error { return t.expect("outcome", "With these 2 changes, downtime falls to 45.3 min") },
+		func() error { return t.clickOn(`#steps button[aria-label^="Apply"]`) }, // applies the first change
+		func() error { return t.expect("outcome", "With these 2 changes, downtime is 50.3 min") },
 		func() error { return t.clickOn("#all") }, // applies the remaining changes
-		func() error { return t.expectDowntime("shop", "45.3 min") },
+		func() error { return t.expectDowntime("shop", "50.3 min") },
 		func() error { return t.expect("goal", "Plan to reach 99.999 %") },
 		func() error { return t.replaceModel(officeHours) },
 		func() error { return t.expect("legend", "other values within") })
