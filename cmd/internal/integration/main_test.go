@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime"
 	"runtime/debug"
 	"sync"
 	"testing"
@@ -50,6 +51,14 @@ var buildProgram = sync.OnceValue(func() (err error) {
 	}
 	return nil
 })
+
+// skipUnlessUnix skips a test that needs a Unix shell, signals or permissions.
+func skipUnlessUnix(t testing.TB) {
+	t.Helper()
+	if runtime.GOOS == "windows" {
+		t.Skip("needs a Unix shell, signals or permissions")
+	}
+}
 
 // programFolder returns a folder with the program testdata/nines in it, which is built once for all tests.
 func programFolder(t testing.TB) string {

@@ -9,12 +9,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
 
+	"github.com/rogpeppe/go-internal/testenv"
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
@@ -43,9 +45,7 @@ func TestScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	runsAll := modeltest.Long() || modeltest.SelectsSubtests()
-	if !runsAll {
-		skipLongLines(t)
-	}
+	reportSkippedLines(t, runsAll)
 	testscript.Run(t, testscript.Params{
 		Setup: func(e *testscript.Env) error {
 			isSlow := slices.Contains(slowScripts, strings.TrimPrefix(filepath.Base(e.WorkDir), "script-"))
@@ -70,27 +70,41 @@ func TestScripts(t *testing.T) {
 		ContinueOnError:     true, // so that one run shows every outdated expectation
 		UpdateScripts:       os.Getenv("UPDATE") != "",
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"exits": exits, "schema": schema, "saved": saved, "workflow": workflow, "hooks": hooks,
+			"exits": exits, "schema": schema, "saved": saved, "workflow": workflow, "hooks": hooks, "replace": replace,
 		},
 	})
 }
 
-// skipLongLines reports a skipped subtest for each script of which only a part runs.
-func skipLongLines(t *testing.T) {
+// reportSkippedLines reports a skipped subtest for each condition that leaves out a part of a script.
+func reportSkippedLines(t *testing.T, runsAll bool) {
+	holds := map[string]bool{
+		"long":    runsAll,
+		"unix":    runtime.GOOS != "windows",
+		"linux":   runtime.GOOS == "linux",
+		"symlink": testenv.HasSymlink(),
+	}
 	files, _ := filepath.Glob(repo + "/testdata/script/*.txtar")
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
+		if !runsAll && slices.Contains(slowScripts, name) {
+			continue
 		}
-		if longCondition.Match(text) && !slices.Contains(slowScripts, name) {
-			t.Run(name+"_long_lines", func(t *testing.T) { modeltest.SkipUnlessLong(t) })
+		conditions := scriptCondition.FindAllString(read(t, file), -1)
+		slices.Sort(conditions)
+		for _, condition := range slices.Compact(conditions) {
+			condition = strings.Trim(condition, "[!]")
+			if program, isProgram := strings.CutPrefix(condition, "exec:"); isProgram {
+				_, err := exec.LookPath(program)
+				holds[condition] = err == nil
+			}
+			if !holds[condition] {
+				t.Run(name+"_"+condition+"_lines", func(t *testing.T) { t.Skipf("some lines need [%s]", condition) })
+			}
 		}
 	}
 }
 
-var longCondition = regexp.MustCompile(`(?m)^\[!?long\]`)
+var scriptCondition = regexp.MustCompile(`\[!?(long|unix|linux|symlink|exec:\w+)\]`)
 
 // meetSchemas validates the outputs that testdata/nines has saved in a folder.
 func meetSchemas(t *testing.T, folder string) {
