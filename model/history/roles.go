@@ -79,7 +79,7 @@ func ColumnFlag(role string, header []string, i int) string {
 	case !plainName().MatchString(name) || slices.Index(header, name) != i || slices.Contains(header[i+1:], name):
 		name = strconv.Itoa(i + 1)
 	case strings.ContainsAny(name, " ()"):
-		return fmt.Sprintf("--column '%s=%s'", role, name)
+		return fmt.Sprintf(`--column "%s=%s"`, role, name)
 	}
 	return fmt.Sprintf("--column %s=%s", role, name)
 }
@@ -139,7 +139,7 @@ func hasLength(row *table.Row) bool {
 func optionalRoles(row *table.Row, surveys []columnSurvey) (help []string) {
 	if slices.ContainsFunc(surveys, func(s columnSurvey) bool { return timeOnly().MatchString(s.sample) }) {
 		help = append(help, "If the start and the end are times of day, "+
-			"add their dates with `--column day=NAME` and `--column 'end day=NAME'`.")
+			"add their dates with `--column day=NAME` and `--column \"end day=NAME\"`.")
 	}
 	if row.Header("component") == "" {
 		help = append(help, "If a column says what failed, add `--column component=NAME`.")

@@ -49,7 +49,7 @@ func TestChosenColumns(t *testing.T) {
 
 // With the first flag that its message suggests, each table has one outage of five minutes, and no message.
 func TestSuggestedFlagsWork(t *testing.T) {
-	flag := regexp.MustCompile("--column (?:'([^']+)'|([^ `]+))")
+	flag := regexp.MustCompile("--column (?:\"([^\"]+)\"|([^ `]+))")
 	for _, table := range []string{
 		"service,start,duration\na,@01:00,5",
 		"service,start,duration\na,@01:00,00:05",

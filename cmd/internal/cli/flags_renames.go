@@ -15,7 +15,7 @@ type Renames []replay.Rename
 func (r *Renames) Add(s string) error {
 	at := strings.LastIndex(s, "=")
 	if at <= 0 || strings.TrimSpace(s[at+1:]) == "" {
-		return exit.Usage("Write it like `--map 'pg-prod-*=db'`.",
+		return exit.Usage("Write it like `--map \"pg-prod-*=db\"`.",
 			"It must be a pattern, `=` and a name from the model.")
 	}
 	*r = append(*r, replay.Rename{Pattern: strings.TrimSpace(s[:at]), To: strings.TrimSpace(s[at+1:])})

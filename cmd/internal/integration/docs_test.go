@@ -99,6 +99,17 @@ func (r *pageReader) block(at string, info, body []string) []string {
 		}
 	}
 	text := strings.Join(body, "\n") + "\n"
+	name, appends := strings.CutPrefix(name, ">>")
+	if appends || info[0] == "diff" && name != "" {
+		if !r.runs {
+			return body // A command may have to write the file first.
+		}
+		if old := read(r.t, filepath.Join(r.folder, name)); appends {
+			text = old + text
+		} else {
+			text = r.patched(at, old, body)
+		}
+	}
 	if name != "" {
 		r.save(name, text)
 	}
@@ -113,6 +124,18 @@ func (r *pageReader) block(at string, info, body []string) []string {
 		}
 	}
 	return body
+}
+
+// patched returns a text with the "-" lines of a diff block replaced by its "+" lines.
+func (r *pageReader) patched(at, text string, diff []string) string {
+	sides := map[byte]string{}
+	for _, line := range diff {
+		sides[line[0]] += line[1:] + "\n"
+	}
+	if strings.Count(text, sides['-']) != 1 {
+		r.t.Errorf("%s: the file does not have the removed lines exactly once", at)
+	}
+	return strings.Replace(text, sides['-'], sides['+'], 1)
 }
 
 // save writes a file below the page's folder, and creates its subfolders.
@@ -223,6 +246,7 @@ func shownOutput(lines []string) []string {
 // shell runs a command line with sh in the page's folder, and returns what a terminal of 80 columns would show. It
 // keeps the exit code as $? for the next command. It fails the test if that code is above 3, or above 1 in README.md.
 func (r *pageReader) shell(at, command string) string {
+	skipUnlessUnix(r.t)
 	c := exec.Command("sh", "-c", fmt.Sprintf("(exit %d); %s", r.exitCode, command))
 	c.Dir = r.folder
 	c.Env = []string{

@@ -64,10 +64,10 @@ too imprecise to tell, if a service with a requirement is gone, or if a new
 mission time, "up at" or currency changes the meaning of a measure.`,
 		Example: `  nines diff old.nines new.nines
   nines diff --against main shop.nines
-  nines diff --against main shop.nines --fail-if 'requirement breaks'
+  nines diff --against main shop.nines --fail-if "requirement breaks"
   nines diff --against main shop.nines --format markdown -o comment.md
   nines diff --against main --name-only models
-  nines diff old.nines new.nines --fail-if 'availability drops 10m/y'`,
+  nines diff old.nines new.nines --fail-if "availability drops 10m/y"`,
 		Args: func(c *cobra.Command, args []string) error {
 			const hint = "Run `nines diff OLD NEW`, or `nines diff --against REF FILE`."
 			if f.nameOnly {
@@ -214,7 +214,7 @@ func gateOutcome(p *cli.Program, findings []gate.Finding, problems []model.Diagn
 		return exit.Undecided("If you renamed or removed it on purpose, review the results by hand.",
 			"Cannot decide --fail-if, because a service, component or setting is no longer in the model: %s.%s", listed, cause)
 	case worst.Reason == gate.Unrepaired:
-		return exit.Undecided("Use a condition such as `--fail-if 'mttf drops 10%'`.",
+		return exit.Undecided("Use a condition such as `--fail-if \"mttf drops 10%\"`.",
 			"Cannot decide --fail-if, because long-run averages do not show that a service without repair fails sooner: %s.",
 			listed)
 	case worst.Reason == gate.EndsDown:
@@ -248,9 +248,9 @@ func gateOutcome(p *cli.Program, findings []gate.Finding, problems []model.Diagn
 func precisionHint(c gate.Condition) string {
 	switch {
 	case c.Measure != "":
-		return "Write the limit as a `require` in the model, and use `--fail-if 'requirement breaks'`."
+		return "Write the limit as a `require` in the model, and use `--fail-if \"requirement breaks\"`."
 	case c.Text == gate.SinglePointAppears:
-		return "Require that the service `survives any component`, and use `--fail-if 'requirement breaks'`."
+		return "Require that the service `survives any component`, and use `--fail-if \"requirement breaks\"`."
 	}
 	return "If the results are simulated, allow more time, for example with `--time 2m`. Otherwise review them by hand."
 }

@@ -36,7 +36,7 @@ func parseCondition(s string) (gate.Condition, error) {
 		return c, nil
 	}
 	if len(words) > 0 && words[0] == "requirement" {
-		return c, exit.Usage("Write 'requirement breaks', 'requirement fails' or 'requirement worsens'.",
+		return c, exit.Usage(`Write "requirement breaks", "requirement fails" or "requirement worsens".`,
 			"There is no condition `%s`.", c.Text)
 	}
 	if len(words) < 2 || len(words) > 3 {
@@ -77,7 +77,7 @@ func setAmount(c *gate.Condition, amount string) error {
 		oldAvailability, model.Availability, model.Unavailability, model.Downtime, model.Planned,
 	}
 	if !slices.Contains(downtimeMeasures, c.Measure) {
-		return exit.Usage(fmt.Sprintf("Give a percentage, as in `--fail-if '%s %s 5%%'`.", c.Measure, c.Direction),
+		return exit.Usage(fmt.Sprintf("Give a percentage, as in `--fail-if \"%s %s 5%%\"`.", c.Measure, c.Direction),
 			"An amount of downtime such as `%s` applies only to availability, downtime and planned downtime.", amount)
 	}
 	availability, err := flagtype.ParseAvailability(amount)
@@ -86,7 +86,7 @@ func setAmount(c *gate.Condition, amount string) error {
 }
 
 const (
-	conditionHint = "Write a condition such as 'requirement breaks', 'single point appears' or " +
-		"'availability drops 10m/y'."
+	conditionHint = `Write a condition such as "requirement breaks", "single point appears" or ` +
+		`"availability drops 10m/y".`
 	amountHint = "Write the amount like `5%`, or a downtime like `10m/y`."
 )

@@ -96,7 +96,7 @@ metrics. If you have only request counters, use --error-ratio.`,
   nines fit incidents.csv --from 2025-01-01 --units pump=50
   nines fit stops.csv --column start=Halted --column minutes=Lost
   nines fit incidents.csv --known db=host.node
-  nines fit fans.csv --column 'age=km at 15000/y' --plot fans.svg
+  nines fit fans.csv --column "age=km at 15000/y" --plot fans.svg
   nines fit http://localhost:9090 --update shop.nines`,
 		Args: cli.ExactArguments(1, "one CSV file or URL", "Run `nines fit TABLE.csv`, or use - for standard input."),
 	}

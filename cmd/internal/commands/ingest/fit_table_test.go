@@ -51,7 +51,7 @@ func TestKindOfTable(t *testing.T) {
 // TestAdviceLeadsToALife checks that the flags which an error proposes for units are enough for a fit.
 func TestAdviceLeadsToALife(t *testing.T) {
 	advice := regexp.MustCompile(`If each row is a unit with its age, add [^.]*`)
-	flag := regexp.MustCompile("`--column '?([^`']*)")
+	flag := regexp.MustCompile("`--column \"?([^`\"]*)")
 	for _, date := range []string{"built", "start"} {
 		for _, age := range [][2]string{{"hours", ""}, {"duration", ""}, {"age", ""}, {"age", "d"}, {"km", ""}} {
 			for _, states := range [][3]string{{"state", "failed", "preventive"}, {"state", "F", "S"}, {"censored", "0", "1"}} {

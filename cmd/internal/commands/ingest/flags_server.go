@@ -28,9 +28,9 @@ type serverFlags struct {
 // bind adds --select, --header and --probe to a command.
 func (f *serverFlags) bind(c *cobra.Command) {
 	flags := c.Flags()
-	flags.StringArrayVar(&f.matchers, "select", nil, "read only the calls with these `LABELS`, such as 'cluster=\"prod\"'")
+	flags.StringArrayVar(&f.matchers, "select", nil, "read only the calls with these `LABELS`, such as \"cluster='prod'\"")
 	flags.StringArrayVar(&f.headers, "header", nil,
-		"send a `HEADER` to Prometheus, as 'NAME: VALUE' or @FILE (repeatable)")
+		"send a `HEADER` to Prometheus, as \"NAME: VALUE\" or @FILE (repeatable)")
 	flags.StringArrayVar(&f.probes, "probe", nil, "outside check of a service, as `SERVICE=SERIES` (repeatable)")
 }
 
@@ -102,7 +102,7 @@ func (f *serverFlags) options() (o prometheus.Options, err error) {
 		service, series, _ := strings.Cut(probe, "=")
 		service = strings.TrimSpace(service)
 		if service == "" || series == "" || strings.Contains(service, "{") || o.Probes[service] != "" {
-			return o, exit.Usage("Write it like `--probe 'web=probe_success{instance=\"https://example.com\"}'`.",
+			return o, exit.Usage("Write it like `--probe \"web=probe_success{instance='https://example.com'}\"`.",
 				"--probe must have the form SERVICE=SERIES, once for each service.")
 		}
 		o.Probes[service] = series

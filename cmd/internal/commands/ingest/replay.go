@@ -72,7 +72,7 @@ the observed downtime, or if too much downtime is in mismatched outages.`,
 		Example: `  nines replay shop.nines incidents.csv --from 2025-01-01 --to 2026-01-01
   nines replay shop.nines faults.csv --observed sli.csv --chart replay.svg
   nines replay shop.nines faults.csv --observed errors.json --threshold 1%
-  nines replay shop.nines incidents.csv --map 'pg-prod-*=db' --tolerance 20%
+  nines replay shop.nines incidents.csv --map "pg-prod-*=db" --tolerance 20%
   nines replay shop.nines http://localhost:9090 --tolerance 20%`,
 		Args: cli.ExactArguments(2, "a model file and a log of faults", "Run `nines replay MODEL.nines FAULTS.csv`."),
 	}

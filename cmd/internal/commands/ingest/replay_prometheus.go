@@ -37,7 +37,7 @@ func readReplayMetrics(
 	if i < 0 {
 		const listed = 10
 		p.ShowDiagnostics(measured.Diagnostics, model.Warning)
-		return "", nil, exit.Usage("Choose another service with `--service NAME`, or add `--map 'NAME="+target+"'`.",
+		return "", nil, exit.Usage("Choose another service with `--service NAME`, or add `--map "+model.ShellWord("NAME="+target)+"`.",
 			"The metrics show no requests to `%s`, only to %s.", target, lists.Join(services, listed))
 	}
 	o.Series = measured.Traffic.SLI(services[i])

@@ -52,7 +52,7 @@ leaves out details, and then the nodes that cause the least downtime.
 Without -o, a picture goes to a new file such as shop-depends.svg, or to
 standard output if that is a pipe or a file.`,
 		Example: `  nines graph shop.nines -o shop.svg
-  nines graph shop.nines --down 'zone[1]' --size 1280x720 -o slide.png
+  nines graph shop.nines --down "zone[1]" --size 1280x720 -o slide.png
   nines graph shop.nines --view blocks --system checkout -o checkout.pdf
   nines graph shop.nines --format mermaid`,
 		Args: cli.OneModel,

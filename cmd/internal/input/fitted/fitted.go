@@ -77,7 +77,7 @@ func Update(modelFile string, text []byte, fit *history.Fit) (updated []byte, ch
 		}
 		if _, declared := draft.WithTargets(text, names); len(declared) == 0 {
 			const listed = 10
-			return nil, nil, failure.Invalid("Give them the names of the model with `--map 'NAME=SERVICE'`.",
+			return nil, nil, failure.Invalid("Give them the names of the model with `--map \"NAME=SERVICE\"`.",
 				"There is nothing to update: %s has none of the services in the metrics (%s).",
 				modelFile, lists.Join(names, listed))
 		}

@@ -158,7 +158,7 @@ func TestRead(t *testing.T) {
 		{"time,censor|5,1", []string{"count="}, "`--column hours=time`"},
 		{"age (m),state|5,F", nil, "no known unit"},
 		{"hours (1000s),state,id|5,F,a", []string{"age=hours (1000s)"}, "by a factor"},
-		{"cycles,state|5,F", nil, "`--column 'age=cycles at 15000/y'`"},
+		{"cycles,state|5,F", nil, "`--column \"age=cycles at 15000/y\"`"},
 		{"km,state|5,F", []string{"age=km at 5"}, "not a rate"},
 		{"hours,km,state|5,5,F", nil, "any of `hours` and `km`"},
 		{"hours|5", nil, "add `--column failed=`"},

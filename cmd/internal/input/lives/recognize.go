@@ -256,7 +256,7 @@ func Unplaced(file string, u *history.Unplaced, t *Table) (summary, help string)
 	summary = "nines cannot tell whether the table lists incidents or the lives of units."
 	flags := "--column hours=NAME --column failed=NAME"
 	others := "In place of `hours`, you can write `days`, `months` or `years`, or give a rate of usage, " +
-		"as in `--column 'age=NAME at 15000/y'`."
+		"as in `--column \"age=NAME at 15000/y\"`."
 	if u.HasDates {
 		flags = "--column installed=NAME --column removed=NAME --column failed=NAME"
 		others = "For ages in place of dates, write `--column hours=NAME`."

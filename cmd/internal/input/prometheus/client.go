@@ -146,8 +146,8 @@ type overload struct{ error }
 func (o overload) Unwrap() error { return o.error }
 
 const (
-	narrowHelp  = "Read fewer services, for example with `--select 'cluster=\"prod\"'`."
-	loginHelp   = "Pass a token or a tenant, as in `--header 'Authorization: Bearer TOKEN'`."
+	narrowHelp  = "Read fewer services, for example with `--select \"cluster='prod'\"`."
+	loginHelp   = "Pass a token or a tenant, as in `--header \"Authorization: Bearer TOKEN\"`."
 	addressHelp = "Give the URL that comes before /api/v1. If it needs a login, pass a token with `--header`."
 )
 

@@ -160,7 +160,7 @@ func (r *reader) reportSilent(services []*traffic.Service) {
 
 // probeHelp says how to name a probe for a service.
 func (r *reader) probeHelp(service string) string {
-	help := fmt.Sprintf("Name an outside check with `--probe '%s=%s{instance=\"...\"}'`.", service, probeMetric)
+	help := fmt.Sprintf("Name an outside check with `--probe \"%s=%s{instance='...'}\"`.", service, probeMetric)
 	if r.otherProbes != nil {
 		help += " The server has these instances: " + lists.Join(r.otherProbes, maxListed) + "."
 	}

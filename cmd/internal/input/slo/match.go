@@ -81,7 +81,7 @@ func (matcher *Matcher) LeftOut() []model.Diagnostic {
 				Pos:      s.Pos,
 				Summary: fmt.Sprintf("`%s` is not checked, because no model has a service named %s.",
 					s.Name, lists.Or(matcher.servicesOf(s))),
-				Help: fmt.Sprintf("Name its service with `--map '%s=NAME'`.", s.Services[0]),
+				Help: "Name its service with `--map " + model.ShellWord(s.Services[0]+"=NAME") + "`.",
 			})
 		}
 	}
