@@ -49,6 +49,9 @@ type Diagnostic struct {
 
 	// Approximates marks a note on an approximation that matters only if the Note of a value names an [Approximation].
 	Approximates bool
+
+	// Minor marks a warning or note about something that the author probably intends. A brief output can leave it out.
+	Minor bool
 }
 
 // An Edit replaces a range of a file with new text.

@@ -40,9 +40,8 @@ func TestNotModeled(t *testing.T) {
 	const model = "service web {\n  # [not-modeled: search]\n  # [not-modeled: ads]\n}\n" +
 		"service cart {\n  # [not-modeled: search]\n}\n"
 	notes := draft.Unknown("m", []byte(model))
-	const summary = "Downtime may be too low: web and cart call search and ads, which are not modeled."
-	const help = "Add them as dependencies of the services that call them, " +
-		"then delete the comments on lines 2, 3 and 6."
+	const summary = "Downtime may be too low: the settings of web and cart name search and ads, which are not modeled."
+	const help = "Add each host that requests need as a dependency, then delete the comments on lines 2, 3 and 6."
 	if len(notes) != 1 || notes[0].Summary != summary || notes[0].Help != help {
 		t.Errorf("got %+v", notes)
 	}

@@ -396,7 +396,7 @@ func TestUnknown(t *testing.T) {
 	}
 	const alone = "Downtime may be far too low: the import found no calls to or from pay.\n"
 	const data = "Downtime may be too low: the import has open questions about the data of web.\n"
-	const absent = "Downtime may be too low: web calls search, which is not modeled.\n"
+	const absent = "Downtime may be too low: the settings of web name search, which is not modeled.\n"
 	if got := says(text); got != alone+data+absent {
 		t.Errorf("got %s\n%s", got, text)
 	}

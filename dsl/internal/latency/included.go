@@ -116,8 +116,11 @@ func (f *conflictFinder) find(w wait, share float64) *conflict {
 	if share <= f.cleared[w] {
 		return nil
 	}
-	if name := f.declarationAt(w.node); name != "" && w.caller != nil && f.isTooSlow(f.sys.Answers[name], w, share) {
-		return &conflict{caller: w.caller, dependency: name}
+	if name := f.declarationAt(w.node); name != "" && w.caller != nil {
+		f.UsedAnswers[name] = true // the comparison can leave the requirement undecided
+		if f.isTooSlow(f.sys.Answers[name], w, share) {
+			return &conflict{caller: w.caller, dependency: name}
+		}
 	}
 	f.cleared[w] = share // before the descent, in case of a dependency cycle
 	c := f.findBelow(w, share)

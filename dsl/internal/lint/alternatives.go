@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/dsl/internal/diag"
+	"nines/dsl/syntax"
 	"nines/model"
 )
 
@@ -60,13 +61,17 @@ func (ck *Checker) warnSharedFailurePoints(n *model.Node, parts []int) {
 		return // the warning about a repeated name (W111) is more specific
 	}
 	var names []string
+	allExternal := true
 	for _, part := range parts {
 		names = append(names, ck.Sys.Parts[part].Name)
+		sym := ck.symbolNamed(ck.Sys.Parts[part].Template)
+		allExternal = allExternal && sym != nil && syntax.Typed(sym.Decl) == "external"
 	}
 	const most = 3 // names in the message
-	ck.ReportAt("W108", n.Pos,
+	w := ck.ReportAt("W108", n.Pos,
 		"The primary and its fallback can fail together: both depend on %s.", diag.QuotedList(names, most)).
 		Help("Use a fallback with its own dependencies. If this is intended, add `# nines: ignore W108 REASON`.")
+	w.Minor = allExternal
 }
 
 // combinedFailurePoints returns the single points of failure of n, sorted. points[child] must hold the single points

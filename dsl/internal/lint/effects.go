@@ -1,10 +1,8 @@
 package lint
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"sync"
 
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/inspect"
@@ -23,7 +21,6 @@ import (
 // CheckEffects calls UsedIf for the settings whose effect depends on the rest of the finished system.
 func (ck *Checker) CheckEffects() {
 	ck.checkUnneededFailures()
-	ck.checkPermanentSoftFailures()
 	ck.checkDataLossEffects()
 	ck.checkRunningEffects()
 	ck.checkPoolEffects()
@@ -72,31 +69,6 @@ func (ck *Checker) checkUnneededFailures() {
 			case *syntax.Fails, *syntax.Availability:
 				ck.UsedIf(needed, clause, why)
 			}
-		}
-	}
-}
-
-// checkPermanentSoftFailures examines the time to failure of each component that is never repaired. If only soft
-// dependencies lead to the component, it affects only the degraded time. That is a long-run average, which is the same
-// however early the component fails.
-func (ck *Checker) checkPermanentSoftFailures() {
-	hard := ck.Sys.Hard()
-	if hard == ck.Sys { // there are no soft dependencies
-		return
-	}
-	canCauseOutage := sync.OnceValue(func() map[int]bool { return relevantParts(hard) })
-	for sym, c := range symbols.DeclaredAs[*syntax.Component](ck.Scope) {
-		failures := syntax.OfType[*syntax.Fails](c.Clauses)
-		if len(failures) != 1 || failures[0].Repair != nil {
-			continue
-		}
-		if time := cmp.Or[syntax.Quantity](failures[0].Every, failures[0].At); time != nil {
-			ck.UsedIf(anyIn(canCauseOutage(), sym.AllParts()), time, diag.Reason{
-				Cause: fmt.Sprintf("`%s` is a soft dependency that is never repaired, "+
-					"and degraded time is calculated only for the long run", sym.Name.Text),
-				Help: fmt.Sprintf("Add a `repair` time. For its chance to last through the mission, "+
-					"declare `system NAME = %s`.", sym.AsDependency(sym.Name.Text)),
-			})
 		}
 	}
 }

@@ -2,12 +2,15 @@ package lint
 
 import (
 	"fmt"
+	"slices"
 
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/lower"
 	"nines/dsl/internal/parts"
+	"nines/dsl/internal/resolve"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/internal/walk"
+	"nines/dsl/syntax"
 	"nines/model"
 )
 
@@ -19,7 +22,7 @@ const maxGroupWork = 4_000_000
 func (ck *Checker) warnRedundancy() {
 	// A node is replaceable if it lies inside one of several alternatives, such as east in `east else west`. A group
 	// in east may keep all its members in one failure domain on purpose, because west can replace it.
-	var alternatives []int
+	var alternatives, members []int
 	for i := range ck.Sys.Nodes {
 		n := &ck.Sys.Nodes[i]
 		hasSpare := n.Kind == model.AtLeast && n.K < len(n.Children)
@@ -27,8 +30,12 @@ func (ck *Checker) warnRedundancy() {
 		if hasSpare || isFullFallback {
 			alternatives = append(alternatives, n.Children...)
 		}
+		if n.Kind == model.Standby && lower.ActiveCount(n) < len(n.Children) {
+			members = append(members, n.Children...)
+		}
 	}
-	replaceable := walk.Reachable(alternatives, func(node int) []int { return ck.Sys.Nodes[node].Children })
+	children := func(node int) []int { return ck.Sys.Nodes[node].Children }
+	replaceable := walk.Reachable(alternatives, children)
 
 	// warnStore covers the read and write nodes of a store, so the loop over groups skips them.
 	isStoreOperation := map[int]bool{}
@@ -49,6 +56,19 @@ func (ck *Checker) warnRedundancy() {
 			ck.warnGroup(&ck.Sys.Nodes[i], replaceable[i], ck.homeOf(i))
 		}
 	}
+
+	// A group inside a member of a standby is replaceable too. Its warning is minor, but still fails --strict.
+	hasSpare := map[model.Pos]bool{}
+	for node := range walk.Reachable(members, children) {
+		if n := &ck.Sys.Nodes[node]; len(n.Children) > 1 {
+			hasSpare[n.Pos] = true
+		}
+	}
+	for _, d := range ck.Diagnostics() {
+		if d.Code == "W103" && hasSpare[d.Pos] {
+			d.Minor = true
+		}
+	}
 }
 
 // warnStore warns if a store has only one copy, or if its reads or writes need every copy. Otherwise it calls
@@ -67,7 +87,7 @@ func (ck *Checker) warnStore(s *model.Store, replaceable bool) {
 	case n.K == size && ck.Sys.ProtectionOf(store.Name) != nil: // it relies on its backup
 	case size == 1:
 		ck.ReportAt("W119", n.Pos, "No redundancy: store `%s` keeps only one copy of the data.", store.Name).
-			Help("Add copies, such as `disk x 3`.")
+			Help("Add copies, such as `disk x 3`.").Minor = ck.isSizedByParam(n)
 	case n.K == size:
 		ck.ReportAt("W119", n.Pos,
 			"No redundancy: every %s of `%s` needs %s copies, so losing one is an outage.",
@@ -137,6 +157,7 @@ func (ck *Checker) warnGroup(n *model.Node, replaceable bool, home int) {
 			"No redundancy: this group has only one member. This warning is shown only for the first such group.")
 		d.Help("Add a replica. If this is intended, add `# nines: ignore W119 REASON`.")
 		d.FirstOnly = true // drop later warnings of this kind
+		d.Minor = ck.isSizedByParam(n)
 	case k == size && n.Kind != model.Vote && n.Kind != model.BFT:
 		ck.ReportAt("W119", n.Pos,
 			"No redundancy: %s %s are required, so losing one is an outage.", diag.AllOf(size), ck.memberNoun(n)).
@@ -147,6 +168,17 @@ func (ck *Checker) warnGroup(n *model.Node, replaceable bool, home int) {
 		}
 		ck.warnCommonFailures(n, k, replaceable, home)
 	}
+}
+
+// isSizedByParam reports whether the group n consists of replicas whose number is not a literal, as in `pod x pods`.
+func (ck *Checker) isSizedByParam(n *model.Node) bool {
+	return slices.ContainsFunc(ck.Replications, func(r resolve.Replication) bool {
+		_, isLiteral := r.Members.Size.(*syntax.Number)
+		at := ck.Pos(r.Members.Span)
+		endsWithMembers := at.File == n.Pos.File && at.EndLine == n.Pos.EndLine && at.EndColumn == n.Pos.EndColumn
+		isGroup := ck.Pos(r.Owner.Name.Span) == n.Pos
+		return r.Members.Size != nil && !isLiteral && (endsWithMembers || isGroup)
+	})
 }
 
 // warnEvenQuorum warns that n, a majority quorum with an even number of members, is no safer than with one member less.
@@ -208,14 +240,17 @@ func (ck *Checker) warnCommonFailures(n *model.Node, k int, replaceable bool, ho
 		case 0 < survivors && survivors < k:
 			w := ck.ReportAt("W123", n.Pos,
 				"This group does not survive the loss of `%s`: that leaves %d of its %d %s, and it needs %d.",
-				d.Name, survivors, size, ck.memberNoun(n), k).
-				Help("Add replicas or failure domains until at least %d remain after the loss of any one domain.", k)
-			if needsMajority := n.Kind == model.Quorum || n.Kind == model.Vote; needsMajority && 2*k > size && len(spread.direct) == 2 {
-				w.Help("Add a third failure domain. With two, one always holds at least half of the replicas.")
-			}
-			if spread.direct[domain] == 0 { // the members are in domains nested inside this one
-				w.Help("Spread the inner domains evenly over `%s`, "+
-					"so that at least %d remain after the loss of any one.", d.Template, k)
+				d.Name, survivors, size, ck.memberNoun(n), k)
+			spares := size - k
+			fewest := (size + spares - 1) / spares // domains, if none may hold more than the spares
+			switch {
+			case spread.direct[domain] == 0: // the members are in domains nested inside this one
+				w.Help("Spread the inner domains evenly over at least %d of `%s`.", fewest, d.Template)
+			case n.Kind == model.Quorum || n.Kind == model.Vote: // with more members, it may need more of them
+				w.Help("Spread them evenly over at least %d failure domains.", fewest)
+			default:
+				w.Help("Spread them evenly over at least %d failure domains, "+
+					"or add replicas until %d remain after the loss of any one.", fewest, k)
 			}
 			return
 		}

@@ -232,10 +232,13 @@ func (b *Builder) buildStore(sym *symbols.Symbol, s *syntax.Store) model.Node {
 				read, write, fragments).
 				Help("Set both `read` and `write` to at least %d.", fragments)
 		} else if !s.Fragments && read+write <= size {
-			b.Report(StaleReadCode, s.Name.Span,
+			w := b.Report(StaleReadCode, s.Name.Span,
 				"A read can miss the latest write: `read %d` and `write %d` do not have to overlap among %d copies.",
 				read, write, size).
 				Help("Raise `read` or `write` until their sum is more than %d.", size)
+			if size == 2 { // quorums that overlap would need both copies
+				w.Help("For a mirror, or if you accept stale reads, add `# nines: ignore W116 REASON`.").Minor = true
+			}
 		}
 	}
 	// K is the number of members that must keep their data for the store to keep it.

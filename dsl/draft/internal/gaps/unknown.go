@@ -118,44 +118,32 @@ func notModeledNote(doc *marked.Model, reached map[string]bool) *model.Diagnosti
 	return &model.Diagnostic{
 		Pos:     at,
 		Summary: notModeledSummary(callers, callees),
-		Help:    notModeledHelp(callers, callees, lines),
+		Help:    notModeledHelp(lines),
 	}
 }
 
-// notModeledSummary returns a sentence such as "Downtime may be too low: web calls pay, which is not modeled." An empty
-// name among the callers represents a comment that was moved out of its service.
+// notModeledSummary returns a sentence such as "Downtime may be too low: the settings of web name pay, which is not
+// modeled." An empty name among the callers represents a comment that was moved out of its service.
 func notModeledSummary(callers, callees []string) string {
-	var whoCalls string
-	switch {
-	case slices.Contains(callers, ""):
-		whoCalls = "the system calls"
-	case len(callers) == 1:
-		whoCalls = callers[0] + " calls"
-	default:
-		whoCalls = spell.List(callers) + " call"
+	owners := spell.List(callers)
+	if slices.Contains(callers, "") {
+		owners = "the system"
 	}
+	verb := "is"
 	if len(callees) > 1 {
-		return fmt.Sprintf("Downtime may be too low: %s %s, which are not modeled.", whoCalls, spell.List(callees))
+		verb = "are"
 	}
-	return fmt.Sprintf("Downtime may be too low: %s %s, which is not modeled.", whoCalls, spell.List(callees))
+	return fmt.Sprintf("Downtime may be too low: the settings of %s name %s, which %s not modeled.",
+		owners, spell.List(callees), verb)
 }
 
-// notModeledHelp returns a sentence such as "Add pay as a dependency of web, then delete the comment on line 7." The
-// callers and callees are as for notModeledSummary, and lines holds the line numbers of the comments.
-func notModeledHelp(callers, callees, lines []string) string {
-	what := callees[0] + " as a dependency"
-	owner := "the services that call it"
-	if len(callees) > 1 {
-		what = "them as dependencies"
-		owner = "the services that call them"
-	}
-	if len(callers) == 1 && callers[0] != "" {
-		owner = callers[0]
-	}
+// notModeledHelp returns the help for the comments on the given lines.
+func notModeledHelp(lines []string) string {
+	comments := "comment on line "
 	if len(lines) > 1 {
-		return fmt.Sprintf("Add %s of %s, then delete the comments on lines %s.", what, owner, spell.List(lines))
+		comments = "comments on lines "
 	}
-	return fmt.Sprintf("Add %s of %s, then delete the comment on line %s.", what, owner, lines[0])
+	return "Add each host that requests need as a dependency, then delete the " + comments + spell.List(lines) + "."
 }
 
 // serviceAround returns the name of the service among statements that contains the comment c, or "" if there is none.

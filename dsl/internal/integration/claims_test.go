@@ -1,0 +1,91 @@
+package integration
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"nines/dsl"
+	"nines/model"
+)
+
+// firstWithCode returns the first diagnostic with a code in a valid model, or nil.
+func firstWithCode(t *testing.T, code, text string) *model.Diagnostic {
+	t.Helper()
+	sys, diagnostics := dsl.Load("m.nines", []byte(text), dsl.Options{})
+	if sys == nil {
+		t.Fatalf("%s\n%v", text, diagnostics)
+	}
+	if i := slices.IndexFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code == code }); i >= 0 {
+		return &diagnostics[i]
+	}
+	return nil
+}
+
+// W123 names the fewest failure domains with which the warning goes away.
+func TestAdvisedDomainsSuffice(t *testing.T) {
+	advice := regexp.MustCompile(`at least (\d+) failure domains`)
+	for _, group := range []string{
+		"service s { runs %d of a x %d in rack }",
+		"store s { fragments %d of a x %d in rack }",
+		"quorum q { %d of a x %d in rack } system s = q",
+	} {
+		for size := 3; size <= 8; size++ {
+			for k := (size+1)/2 + 1; k < size; k++ {
+				warning := func(racks int) *model.Diagnostic {
+					const parts = "domain rack[%d] { fails every 2y repair 3h } component a { fails every 1y repair 1d }\n"
+					return firstWithCode(t, "W123", fmt.Sprintf(parts+group, racks, k, size))
+				}
+				racks, _ := strconv.Atoi(advice.FindStringSubmatch(warning(2).Help)[1])
+				if warning(racks) != nil || warning(racks-1) == nil {
+					t.Errorf(group+": %d racks are not the fewest that suffice", k, size, racks)
+				}
+			}
+		}
+	}
+}
+
+func TestMinorWarnings(t *testing.T) {
+	const parts = `param n = 1
+domain zone[2] { fails every 2y repair 3h }
+component a, b { fails every 30d repair 1h loses data }
+component db { availability 99.9% repair 1h }
+external psp { availability 99.9% repair 1h }
+`
+	const sites = "service live { runs a x 2 in zone[1] } service dr { runs b x 2 in zone[2] }\n"
+	for _, c := range []struct {
+		code, text string
+		minor      bool
+	}{
+		{code: "W103", text: sites + "standby s { live, dr switch 5m }", minor: true},
+		{code: "W103", text: sites + "service s { runs 2 of (live, dr) }"},
+		{code: "W103", text: sites + "service s { needs live, dr }"},
+		{code: "W103", text: "standby s { a x 2 in zone[1] }"},
+		{code: "W103", text: "service s { runs a x 3 in zone[1] health check every 10s fall 3 }"},
+		{code: "W108", text: "system s = (a and psp) else (b and psp)", minor: true},
+		{code: "W108", text: "system s = (a and db) else (b and db)"},
+		{code: "W108", text: "system s = (a and db and psp) else (b and db and psp)"},
+		{code: "W116", text: "store s { a x 2 read 1 write 1 }", minor: true},
+		{code: "W116", text: "store s { a x 3 read 1 write 1 }"},
+		{code: "W119", text: "service s { needs 1 of a x n }", minor: true},
+		{code: "W119", text: "pool p { a x n } system s = p", minor: true},
+		{code: "W119", text: "store s { a x n read 1 write 1 }", minor: true},
+		{code: "W119", text: "service s { needs 1 of a x 1 }"},
+		{code: "W119", text: "service s { needs 1 of a x 1  runs b x n }"},
+		{code: "W119", text: "param m = 2 service s { runs 2 of a x m }"},
+	} {
+		if d := firstWithCode(t, c.code, parts+c.text); d == nil || d.Minor != c.minor {
+			t.Errorf("%s\ngot %+v, want %s with Minor %v", c.text, d, c.code, c.minor)
+		}
+	}
+}
+
+func TestReplicationLeadsToStore(t *testing.T) {
+	_, diagnostics := dsl.Load("m.nines", []byte("service s { replication 3 }"), dsl.Options{})
+	if len(diagnostics) == 0 || !strings.Contains(diagnostics[0].Help, "`nines help store`") {
+		t.Errorf("got %v", diagnostics)
+	}
+}
