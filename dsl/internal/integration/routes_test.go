@@ -100,6 +100,7 @@ func TestRoutesKeepDegradedAtZero(t *testing.T) {
 		"service s { runs pod x 3 switch 1s retry 1 }",
 		"service cell { needs pod }\nservice s { runs cell x 2 switch 1s }",
 		"service cell { needs pod }\nservice s { runs cell x 2 switch 1s retry 1 }",
+		"service cell { runs pod x 3  up at 90% }\nservice s { runs cell x 3 switch 1s }",
 		`network wan { delay lognormal(median 50ms, sigma 1)  loss 0.1% }
 		detector probe { heartbeat 1s  timeout 4s  over wan }
 		component pg { fails every 120d repair 25m }
@@ -122,6 +123,39 @@ func TestThresholdStartsFailoverOfRoutedMember(t *testing.T) {
 		text: "service cell { needs db hits 50%  optional ads  up at 90% }\nservice s { runs cell x 2 switch 1s }",
 		want: 0.5 * 0.5 * 0.5,
 	}})
+}
+
+// TestMemberBelowThresholdGetsNoRequests has a cell that is below its `up at` half of the time, and could then still serve
+// half of its requests. Everything else is faulty a tenth of the time.
+func TestMemberBelowThresholdGetsNoRequests(t *testing.T) {
+	const components = liars + `
+		component db { fails every 9d repair 9d }
+		component ads { fails every 45d repair 5d }
+		component valve { fails silent every 45d detect 5d repair 1s }
+		service cell { needs db hits 50%  up at 90% }`
+	const both = "\nservice s { runs 1 of (cell, other) switch 1s }"
+	checkRoutes(t, components, model.Unavailability, []routeCase{
+		{"service other { needs valve }" + both, 0.75 * 0.1},
+		{"service other { needs valve x 2 }\nservice s { runs 1 of (cell, other) switch 1s retry 1 }", 0.5 * (1 - 0.9*0.9)},
+
+		// Each failover takes a day, unless the cell recovers first. Its return takes no time.
+		{"service other { }\nservice s { runs 1 of (cell, other) switch 1d }", 0.25 * 0.5 * -math.Expm1(-1.0/9)},
+
+		// If both members have failed over, the requests get no free retry. Half of them fail, or all if no shard is up.
+		{`component shard { fails every 9d repair 9d }
+			service half { needs mix(shard x 2)  up at 90% }
+			service s { runs half x 2 switch 1s }`, 0.5*0.5 + 1.0/16},
+
+		// Two members below their threshold leave too few for the requests that they both fail.
+		{"service s { runs 2 of cell x 3 switch 1s }", 0.5 * 0.5},
+
+		// The threshold of a member that serves all or nothing changes nothing.
+		{`service whole { needs db  up at 90% }
+			service other { needs valve }
+			service s { runs 1 of (whole, other x 2) switch 1s }`, 5.0 / 6 * 0.1},
+	})
+	checkRoutes(t, components, model.WrongShare, []routeCase{{"service other { needs pod }" + both, 0.75 * 0.1}})
+	checkRoutes(t, components, model.Degraded, []routeCase{{"service other { optional ads }" + both, 0.1}})
 }
 
 func TestBalancerIsDegradedWithAnyMember(t *testing.T) {

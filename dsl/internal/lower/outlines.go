@@ -74,6 +74,25 @@ func (l *loadBalancer) condition(node int, kind outlineKind) int {
 	return l.graph.addAnswered(outline, l.pos)
 }
 
+// addFailedOver adds a node that is up while route has left member, which may still answer some requests. No gate shows
+// the state of a standby. So a copy of route gets the opposite of member as its spare, and the node tells if they differ.
+func (l *loadBalancer) addFailedOver(route, member int) int {
+	not := func(node int) int { return l.add(model.NewNode(model.Not, node)) }
+	both := func(a, b int) int { return l.add(model.NewNode(model.Series, a, b)) }
+	answered := func(node int) int {
+		if l.misleads[member] {
+			return l.graph.addAnswered(node, l.pos)
+		}
+		return node
+	}
+	answers := answered(member)
+	fails := not(answers)
+	probe := l.graph.sys.Nodes[route]
+	probe.Children = []int{member, fails}
+	probeAnswers := answered(l.add(probe))
+	return not(l.add(KOfN(1, []int{both(probeAnswers, answers), both(not(probeAnswers), fails)})))
+}
+
 // addAnswered adds a node that is up for the requests that node answers, rightly or wrongly, and down for the others.
 func (l *Graph) addAnswered(node int, pos model.Pos) int {
 	unanswered := l.addFailedIfWrong(l.add(model.NewNode(model.Not, node), pos), pos)

@@ -346,13 +346,10 @@ func (g *Graph) HardDependencies(from int) *dependencySet {
 func (g *Graph) CanDegrade(node int) bool {
 	sys := g.Structure.System
 	isNegation := func(n int) bool { return sys.Nodes[n].Kind == model.Not }
-	splits := func(n int) bool { return isNegation(n) && !sys.HasSingleOutcome(n) }
-	if slices.ContainsFunc(g.HardDependencies(node).Nodes, splits) {
-		return true
-	}
+	splits := func(n int) bool { return isNegation(n) && !g.watchesRoute(n) && !sys.HasSingleOutcome(n) }
 	seen := map[int]bool{node: true}
 	for queue := []int{node}; len(queue) > 0; queue = queue[1:] {
-		if g.degrades(queue[0]) {
+		if g.degrades(queue[0]) || splits(queue[0]) {
 			return true
 		}
 		for _, child := range sys.Nodes[queue[0]].Children {
@@ -363,6 +360,16 @@ func (g *Graph) CanDegrade(node int) bool {
 		}
 	}
 	return false
+}
+
+// watchesRoute reports whether the negation n is a condition of a load balancer, which is the same for all requests. Its
+// first children lead to a route. A negation in the model's text can reach one only through a service.
+func (g *Graph) watchesRoute(n int) bool {
+	def := g.Nodes[n].Def
+	for !def.IsRoute() && def.Kind != model.Service && len(def.Children) > 0 {
+		def = g.Nodes[def.Children[0]].Def
+	}
+	return def.IsRoute()
 }
 
 // degrades reports whether node n can be degraded by its own rule although all its requests succeed. That is possible for:
