@@ -274,8 +274,7 @@ func solveDesign(t *testing.T, d design, measures []model.Measure) map[string]*m
 	return byName
 }
 
-// rangeOf returns a measure of r, which may be nil, with twice its stated error. It gives a share near 1 by its
-// complement, and the MTTF as a rate per year, so that a harmless clause can only add a little to each.
+// rangeOf returns a measure of r, which may be nil, with twice the error that the solver and the compiler state.
 func rangeOf(r *model.Result, m model.Measure) (e model.Estimate, known bool) {
 	if r == nil {
 		return e, false
@@ -284,17 +283,27 @@ func rangeOf(r *model.Result, m model.Measure) (e model.Estimate, known bool) {
 	if !known || answer.Unranged(v) {
 		return e, false
 	}
-	if m.NearOne() {
-		v = v.Not()
+	if v, known = r.Widen(v, 0); !known {
+		return e, false
 	}
-	e = v.Bounds()
-	if m == model.MTTF {
-		e = model.Estimate{Value: model.Year / e.Value, Low: model.Year / e.High, High: model.Year / e.Low}
-	}
+	e = harmOf(v)
 	const digits, rounding = 2e-5, 1e-13 // relative and absolute
 	e.Low = (2*e.Low-e.Value)*(1-digits) - rounding
 	e.High = (2*e.High-e.Value)*(1+digits) + rounding
 	return e, !math.IsInf(e.High, 1)
+}
+
+// harmOf gives a share near 1 by its complement, and a mean time to or between failures as a rate per year, so that a
+// harmless clause can only add a little to each.
+func harmOf(v model.Value) model.Estimate {
+	if v.Measure.NearOne() {
+		v = v.Not()
+	}
+	e := v.Bounds()
+	if v.Measure == model.MTTF || v.Measure == model.MTBF {
+		return model.Estimate{Value: model.Year / e.Value, Low: model.Year / e.High, High: model.Year / e.Low}
+	}
+	return e
 }
 
 // TestHarmlessClauseKeepsLife adds a clause that costs a second to a service that ends up down for good. That must not
@@ -308,7 +317,7 @@ func TestHarmlessClauseKeepsLife(t *testing.T) {
 		}
 		c := claim{before: d, after: d.withClause("cell", clause), lostSeconds: 10}
 		was, is := averageOverLife(t, c.before), averageOverLife(t, c.after)
-		if c.exceeds(was.Bounds(), is.Bounds(), was.Measure) || c.exceeds(is.Bounds(), was.Bounds(), was.Measure) {
+		if c.exceeds(harmOf(was), harmOf(is), was.Measure) || c.exceeds(harmOf(is), harmOf(was), was.Measure) {
 			t.Errorf("got %s, but %s without `%s` in\n%s", describe(is), describe(was), clause, c.after)
 		}
 	})
