@@ -126,13 +126,15 @@ func (c *Coupled) Blame(s Joint, r *Reliance) []Culprit {
 		if c.System.Parts[part].Kind == Restore && c.Blocked(s, i) { // it waits for members, which are blamed
 			continue
 		}
+		if c.waitsForCrew(s, i) {
+			blamed = append(blamed, Culprit{Event: c.System.Crews[c.Ties[i].Crew].Event(), Owner: None})
+			continue
+		}
 		culprit := c.System.CulpritOf(part, int(s[i]))
 		if lacksStartDependency := c.Blocked(s, i); lacksStartDependency {
 			culprit = c.blockedCulprit(s, i)
 		}
-		if c.waitsForCrew(s, i) {
-			blamed = append(blamed, Culprit{Event: c.System.Crews[c.Ties[i].Crew].Event(), Owner: None})
-		} else if !slices.Contains(blamed, culprit) {
+		if !slices.Contains(blamed, culprit) {
 			blamed = append(blamed, culprit)
 		}
 	}

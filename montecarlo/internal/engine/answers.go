@@ -322,7 +322,7 @@ func (x *Process) syncStructure() {
 				if i == unannouncedEvaluator { // it sees the groups as they would be without announced maintenance
 					groupState = r.Set.PutBack(joint)
 				}
-				ev.PublishParts(r.Set, joint)
+				ev.PublishParts(r.Set, x.Details[m.syncedState].Joint, joint)
 				ev.PublishGroups(r.Set, groupState)
 			}
 		}

@@ -13,7 +13,7 @@ import (
 // TestReusedFailures simulates random models. In each state that a run meets, the transitions that reuse the failures
 // of healthy components must equal those that the rule lists clock by clock.
 func TestReusedFailures(t *testing.T) {
-	texts := []string{`
+	texts := []string{fleet, `
 component db { fails every 10d repair 2d }
 component pump { fails every 10d while running repair 2d }
 standby warm { db x 2  detect 1h  switch 1h  warm 30% }
@@ -36,8 +36,8 @@ system s = series(warm, pumps)`}
 				if got := x.draftState(table, joint); !sameDraft(got, &want) {
 					t.Fatalf("in the state %v: got %+v, want %+v, in the model\n%s", joint, *got, want, text)
 				}
-				for i, part := range table.healthy {
-					if part.reusable && table.Set.HasInitialClocks(joint, i) {
+				for i, special := range table.healthy.nextSpecial {
+					if special > i && joint[i] == 0 {
 						reused++
 					}
 				}

@@ -24,13 +24,12 @@ const (
 // some of which have failed, counts once for each failed part that has a partner. Any other module counts once.
 func (x *Sampler) countRelevantFailures() (n int) {
 	for _, a := range x.Perturbed {
-		parts := x.Details[x.Modules[a.Module].State].FailedParts
 		isSinglePart := x.P.Modules[a.Module].Part != model.None
-		if isSinglePart || len(parts) == 0 {
+		if isSinglePart || len(x.FailedParts(a.Module)) == 0 {
 			n++
 			continue
 		}
-		for _, part := range parts {
+		for _, part := range x.FailedParts(a.Module) {
 			if len(x.P.partners[part]) > 0 {
 				n++
 			}
@@ -85,7 +84,7 @@ func (x *Sampler) appendAllFailedParts(dst []int32) []int32 {
 			// Identical components share their states, so FailedParts may name another one of them.
 			dst = append(dst, part)
 		} else {
-			dst = append(dst, x.Details[x.Modules[module].State].FailedParts...)
+			dst = append(dst, x.FailedParts(module)...)
 		}
 	}
 	return dst

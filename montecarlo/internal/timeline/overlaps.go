@@ -335,7 +335,7 @@ func (t *Timeline) closeStretch(gain float64) {
 // failureOf returns the transition by which s fails in the present state, or engine.NoTransition.
 func (t *Timeline) failureOf(s *incidentSource) int32 {
 	m := &t.Modules[s.module]
-	return t.FailureByClock(m.Rule, m.State, s.clock)
+	return t.SingleFailure(m.Rule, m.State, s.clock)
 }
 
 // hazardOf returns the present rate of id, which is the result of failureOf.
