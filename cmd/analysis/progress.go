@@ -43,7 +43,7 @@ func (o *observer) Begin(activity string) { o.report(activity, 0, unknownTotal) 
 func (o *observer) Answered(done, all int) { o.report("evaluating", done, all) }
 
 // Decided does nothing, because a Progress has no place for verdicts.
-func (o *observer) Decided([]model.Verdict) {}
+func (o *observer) Decided(*model.System, []model.Verdict) {}
 
 // Tried reports how many combinations of changes have been tried. Their total is unknown.
 func (o *observer) Tried(combinations int, _ float64) {

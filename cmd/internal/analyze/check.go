@@ -118,7 +118,7 @@ func (a *Analyzer) decide(ctx context.Context, requirements []*model.Requirement
 	if opts.announce {
 		settled := slices.Clone(d.Verdicts) // A doubt may still turn a verdict into "undecided".
 		a.release(outputs{results: slices.Clone(d.Results), verdicts: settled})
-		a.Progress().Decided(settled)
+		a.Progress().Decided(a.System, settled)
 	}
 	var verdicts []*model.Verdict
 	for i := range d.Verdicts {

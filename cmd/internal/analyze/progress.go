@@ -31,7 +31,7 @@ type Observer interface {
 
 	// Decided reports the verdicts on all selected requirements, before they get their fixes, ranges and chances. The
 	// observer must not keep or change them.
-	Decided(verdicts []model.Verdict)
+	Decided(sys *model.System, verdicts []model.Verdict)
 
 	// Tried reports how many combinations of changes the search for a plan has tried. used is the share of the work
 	// limit that has been spent. The search may end before it reaches that limit.
@@ -69,7 +69,7 @@ func (silent) Begin(string) {}
 func (silent) Answered(int, int) {}
 
 // Decided does nothing.
-func (silent) Decided([]model.Verdict) {}
+func (silent) Decided(*model.System, []model.Verdict) {}
 
 // Tried does nothing.
 func (silent) Tried(int, float64) {}

@@ -75,6 +75,7 @@ func (p *Program) showsProgress() bool {
 // An earlyAnswer holds what is known about one model while a command still works on the rest of its output.
 type earlyAnswer struct {
 	headline atomic.Pointer[string] // an estimate, such as "shop ≈ 99.90 %"
+	value    atomic.Pointer[string] // of the first requirement with the worst verdict; shown if there is no estimate
 	verdicts atomic.Pointer[string] // such as "✗ 1 of 3 missed"
 }
 
@@ -100,8 +101,12 @@ func (p *Program) ShowEarlyAnswer(a *analyze.Analyzer) (stop func()) {
 
 // before returns the known parts of the answer, followed by text.
 func (early *earlyAnswer) before(text string) string {
+	value := early.headline.Load()
+	if value == nil || *value == "" {
+		value = early.value.Load()
+	}
 	var parts []string
-	for _, part := range []*string{early.headline.Load(), early.verdicts.Load()} {
+	for _, part := range []*string{value, early.verdicts.Load()} {
 		if part != nil && *part != "" {
 			parts = append(parts, *part)
 		}

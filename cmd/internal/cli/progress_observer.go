@@ -26,7 +26,7 @@ func (o progressObserver) Answered(done, all int) {
 }
 
 // Decided adds the verdicts to the early answer, if the progress line shows one.
-func (o progressObserver) Decided(verdicts []model.Verdict) {
+func (o progressObserver) Decided(sys *model.System, verdicts []model.Verdict) {
 	early := o.p.early.Load()
 	if early == nil || len(verdicts) == 0 {
 		return
@@ -39,6 +39,22 @@ func (o progressObserver) Decided(verdicts []model.Verdict) {
 	}
 	text := layout.StatusSymbol(tally.Status()) + " " + tally.String()
 	early.verdicts.Store(&text)
+	for i := range verdicts {
+		if v := &verdicts[i]; v.Status == tally.Status() && v.Value != nil {
+			early.value.Store(new(valueOf(sys, v)))
+			break
+		}
+	}
+}
+
+// valueOf returns the value that a verdict rests on, as in "shop 99.90 %" or "shop time to failure 12 d".
+func valueOf(sys *model.System, v *model.Verdict) string {
+	w := verdict.NewWriter(v, sys)
+	measured, _ := w.Measured()
+	if m := v.Value.Measure; m != model.Availability {
+		measured = m.Called() + " " + measured
+	}
+	return w.Service.Name + " " + measured
 }
 
 // Tried shows how many combinations of changes the search for a plan has tried, and how much work may be left.

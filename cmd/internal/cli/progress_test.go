@@ -160,15 +160,15 @@ func (r *lineRecorder) BeginBatch(all int) (func(int), func()) {
 	return r.progressObserver.BeginBatch(all)
 }
 
-// TestVerdictsInProgress checks that the line has the verdicts before the work on ranges and fixes begins. With --sure,
-// the verdicts depend on that work, so the line must not have them.
+// TestVerdictsInProgress checks that the line has the verdicts and the missed value before the work on ranges and fixes
+// begins. With --sure, the verdicts depend on that work, so the line must not have them.
 func TestVerdictsInProgress(t *testing.T) {
 	const text = `param mttr = 1h (30m to 2h)
 component db { fails every 99h repair mttr }
 service api { needs db }
-require api.availability >= 90%
+require api.downtime <= 100d/y
 require api.availability >= 99.9%`
-	const withVerdicts = "✗ 1 of 2 missed · working"
+	const withVerdicts = "api 99.00 % · ✗ 1 of 2 missed · working"
 	check := func(a *analyze.Analyzer, sure float64) error {
 		_, err := a.Check(t.Context(), analyze.CheckOptions{Sure: sure})
 		return err
@@ -198,6 +198,30 @@ require api.availability >= 99.9%`
 		want := []string{toLineStart + test.want + " (Ctrl-C to stop)" + eraseRestOfLine}
 		if got := slices.Compact(recorder.lines); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}
+
+// TestValueInProgress checks that the line names a measure other than the availability, and prefers the estimate of the
+// headline.
+func TestValueInProgress(t *testing.T) {
+	const text = "service api { fails every 10d repair 1h }\nrequire api.mttf >= 1d"
+	for headline, want := range map[string]string{
+		"":           "api time to failure 10 d · ✓ 1 of 1 met · working",
+		"api 99.6 %": "api 99.6 % · ✓ 1 of 1 met · working",
+	} {
+		p := NewProgram(strings.NewReader(text), io.Discard, io.Discard)
+		a, err := p.Load([]string{Stdio}, &ModelFlags{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.early.Store(new(earlyAnswer))
+		if _, err := a.Check(t.Context(), analyze.CheckOptions{}); err != nil {
+			t.Fatal(err)
+		}
+		p.early.Load().headline.Store(&headline)
+		if got := p.early.Load().before("working"); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
