@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// replicaFamilies has small models that each use one feature with n replicas or domains. They show whether the time of
-// a command jumps at some size.
+// replicaFamilies has small models that each use one feature with n replicas or domains, or a repair crew with other
+// features. They show whether the time of a command jumps at some size.
 var replicaFamilies = map[string]func(n int) string{
 	"byzantine": func(n int) string {
 		return fmt.Sprintf(`component vm { fails every 90d repair 1h  fails byzantine every 1y detect 1h repair 3h }
@@ -17,8 +17,20 @@ quorum fleet { vm x %d }
 `, n) + app
 	},
 	"common-cause": func(n int) string { return vm + pool(n) + "common cause 5% among fleet\n" + app },
-	"crew":         func(n int) string { return vm + pool(n) + "crew ops x 2 { repairs fleet }\n" + app },
-	"election":     func(n int) string { return vm + fmt.Sprintf("quorum fleet { vm x %d elect 10s }\n", n) + app },
+	"crew":         func(n int) string { return vm + pool(n) + crew + app },
+	"crew-common-cause": func(n int) string {
+		return server + pool(n) + crew + "common cause 1% among fleet\n" + app
+	},
+	"crew-racks-rolling": func(n int) string {
+		return server + fmt.Sprintf(`domain rack[5] { fails every 3y repair 3h }
+pool fleet { %d of vm x %d in rack  maintenance every 1mo for 30m 2 at a time }
+common cause 1%% among fleet
+`, n*8/10, n) + crew + app
+	},
+	"crew-two-modes": func(n int) string {
+		return "component vm { fails every 2y repair 1d  fails disk every 3y repair 4h }\n" + pool(n) + crew + app
+	},
+	"election": func(n int) string { return vm + fmt.Sprintf("quorum fleet { vm x %d elect 10s }\n", n) + app },
 	"health-check": func(n int) string {
 		return vm + fmt.Sprintf(`domain zone[3] { fails every 2y repair 2h }
 service app { runs %d of vm x %d in zone  health check every 10s fall 3 }
@@ -62,9 +74,11 @@ service app { needs %d of site.db }
 
 // The lines that most of replicaFamilies share.
 const (
-	vm  = "component vm { fails every 90d repair 1h }\n"
-	slo = "slo app 99%\n"
-	app = "service app { needs fleet }\n" + slo
+	vm     = "component vm { fails every 90d repair 1h }\n"
+	server = "component vm { fails every 2y repair 1d }\n"
+	crew   = "crew ops x 2 { repairs fleet }\n"
+	slo    = "slo app 99%\n"
+	app    = "service app { needs fleet }\n" + slo
 )
 
 // needed returns how many of n replicas must work.
