@@ -339,6 +339,17 @@ func TestFailoverEndsNoLife(t *testing.T) {
 	}
 }
 
+// TestMaintenanceEndsNoLife has an outage every 30 days, and one that ends a life of 5 years.
+func TestMaintenanceEndsNoLife(t *testing.T) {
+	sys := load(t, `mission 1y
+		component a { fails every 5y no repair  maintenance every 30d for 1h }
+		system s = a`)
+	const want = 365.0/30 + 0.2
+	if got := lifeAverage(t, sys, model.Outages); want < got.Low || want > got.High {
+		t.Errorf("got %+v, want %g", got, want)
+	}
+}
+
 func TestNeverUpMeetsNoLimitOnOutages(t *testing.T) {
 	const service = "component pod { fails every 30d repair 1h capacity 100 rps }\nservice s { demand 350 rps runs pod x 3 }\n"
 	for limit, want := range map[string]model.Status{
