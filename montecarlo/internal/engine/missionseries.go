@@ -35,7 +35,7 @@ func (x *Process) WithSeries(rules LifeRules, maxEvents int64) LifeRules {
 			continue
 		}
 		if unbiased := maxSeriesBias / x.P.permanentRate(set, rules.Mission); unbiased < recovery {
-			longest = min(longest, unbiased)
+			longest = min(longest, 2*unbiased) // The average mission begins in the middle of its series.
 		}
 		for g := range set.Groups {
 			if set.LastingMembers(g) != nil {
@@ -47,9 +47,10 @@ func (x *Process) WithSeries(rules LifeRules, maxEvents int64) LifeRules {
 	first := x.Events
 	x.RunWholeLife(rules, maxEvents)
 	tooMany := 2*(x.Events-first) + fewEvents
-	for missions := float64(growth); missions*rules.Mission <= longest && x.Events-first < maxEvents; missions *= growth {
+	most := math.Floor(longest / rules.Mission)
+	for 1+rules.further < most && x.Events-first < maxEvents {
 		longer := rules
-		longer.further = missions - 1
+		longer.further = min(growth*(1+rules.further), most) - 1
 		before := x.Events
 		x.RunWholeLife(longer, tooMany)
 		if x.Events-before >= tooMany {
