@@ -17,7 +17,7 @@ func TestSharedComponentsExaminesOnlyWrittenGroups(t *testing.T) {
 		if sys == nil {
 			t.Fatal(problems)
 		}
-		if notes := SharedComponents(t.Context(), sys); len(notes) != want {
+		if notes := SharedComponents(t.Context(), Subject{System: sys}); len(notes) != want {
 			t.Errorf("%s\ngot %+v, want %d notes", text, notes, want)
 		}
 	}

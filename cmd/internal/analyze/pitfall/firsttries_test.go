@@ -16,13 +16,18 @@ import (
 type step struct{ code, help, old, text string }
 
 // messagesOf returns the system of a model, which may be nil, and the messages of the loader and of this package
-// that are shown by default.
-func messagesOf(t *testing.T, text string) (*model.System, []model.Diagnostic) {
+// that are shown by default, or with --all.
+func messagesOf(t *testing.T, text string, all bool) (*model.System, []model.Diagnostic) {
 	m, notes := allNotes(t, text)
 	if m.System == nil {
 		return nil, m.Diagnostics
 	}
-	return m.System, summary.WorthActingOn(slices.Concat(m.Diagnostics, SharedComponents(t.Context(), m.System), notes), nil)
+	subject := Subject{System: m.System, Source: m.Source, Texts: m.Texts}
+	list := slices.Concat(m.Diagnostics, SharedComponents(t.Context(), subject), notes)
+	if all {
+		return m.System, list
+	}
+	return m.System, summary.WorthActingOn(list, nil)
 }
 
 // TestFirstTries follows the messages for models that were written as a new user would, and checks that this leads to
@@ -34,6 +39,7 @@ func TestFirstTries(t *testing.T) {
 		measure      model.Measure // "" means the unavailability
 		want         float64       // 0 if the value is not checked
 		steps        []step
+		needsAll     bool // the model is only too pessimistic, so its note is minor
 	}{
 		{file: "single-vps", target: "app", want: 0.0009323088122},
 		{file: "rds-multi-az", target: "db", want: 5.916041248e-06},
@@ -53,7 +59,7 @@ func TestFirstTries(t *testing.T) {
 		{file: "slo-breach", target: "api", want: 0.0005134348793, steps: []step{
 			{"E009", "`repair 10m + 30m`", "respond 10m repair 30m", "repair 10m + 30m"},
 		}},
-		{file: "microservices", target: "request", want: 0.003145349282, steps: []step{
+		{file: "microservices", target: "request", want: 0.003145349282, needsAll: true, steps: []step{
 			{"N302", "`external config", "component config", "external config"},
 		}},
 		{file: "kafka-isr", target: "kafka", want: 3.248979028e-06},
@@ -88,7 +94,7 @@ func TestFirstTries(t *testing.T) {
 				t.Fatal(err)
 			}
 			text := string(source)
-			sys, list := messagesOf(t, text)
+			sys, list := messagesOf(t, text, c.needsAll)
 			for _, s := range c.steps {
 				isMessage := func(d model.Diagnostic) bool { return d.Code == s.code && strings.Contains(d.Help, s.help) }
 				if !slices.ContainsFunc(list, isMessage) {
@@ -98,7 +104,7 @@ func TestFirstTries(t *testing.T) {
 					continue
 				}
 				text = strings.Replace(text, s.old, s.text, 1)
-				if sys, list = messagesOf(t, text); slices.ContainsFunc(list, isMessage) {
+				if sys, list = messagesOf(t, text, c.needsAll); slices.ContainsFunc(list, isMessage) {
 					t.Errorf("%s\nstill has %s", text, s.code)
 				}
 			}
@@ -148,7 +154,7 @@ func TestArrayReadings(t *testing.T) {
 			}
 			continue
 		}
-		sys, _ := messagesOf(t, strings.Replace(c.text, c.old, c.meant, 1))
+		sys, _ := messagesOf(t, strings.Replace(c.text, c.old, c.meant, 1), false)
 		results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{})
 		if err != nil {
 			t.Fatal(err)

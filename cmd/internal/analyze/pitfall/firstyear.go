@@ -3,9 +3,11 @@ package pitfall
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -27,14 +29,18 @@ func FirstYear(ctx context.Context, sys *model.System, results []model.Result, s
 	aging := agingResults(sys, results)
 	firstYear := firstYearUnavailability(ctx, sys, aging, seed)
 	var notes []model.Diagnostic
-	for _, r := range aging {
+	var noted []int // the nodes of the services with a note, which also covers their dependencies
+	needed := sys.Needed()
+	isInner := func(r model.Result) bool { return needed[r.Target.Node] }
+	for _, r := range append(slices.DeleteFunc(slices.Clone(aging), isInner), lists.Filter(aging, isInner)...) {
 		first, known := firstYear[r.Target.Name]
-		if !known || len(notes) == maxFirstYearNotes {
+		if !known || len(notes) == maxFirstYearNotes || isInner(r) && sys.Below(noted...)[r.Target.Node] {
 			continue
 		}
 		steady, _ := r.Find(model.Unavailability)
 		if note := firstYearNote(r.Target, first, steady); note != nil {
 			notes = append(notes, *note)
+			noted = append(noted, r.Target.Node)
 		}
 	}
 	return notes
@@ -53,11 +59,21 @@ func agingResults(sys *model.System, results []model.Result) []model.Result {
 		steady, known := r.Find(model.Unavailability)
 		usable := known && steady.Value > 0 && !answer.Unranged(steady)
 		countsAllOutages := r.Target.Over == 0
-		if usable && countsAllOutages && ages[r.Target.Name] {
+		if usable && countsAllOutages && ages[r.Target.Name] && !hasUnusualMaintenance(sys, r.Target) {
 			aging = append(aging, r)
 		}
 	}
 	return aging
+}
+
+// hasUnusualMaintenance reports whether t has so few or so many rounds of a maintenance in its first year that this
+// could explain a difference without aging. For example, a yearly round first starts just after that year.
+func hasUnusualMaintenance(sys *model.System, t model.Target) bool {
+	return slices.ContainsFunc(sys.Maintenances, func(m model.Maintenance) bool {
+		rounds := max(0, math.Ceil((model.Year-m.First)/m.Every))
+		average := model.Year / m.Every
+		return max(rounds, average) >= firstYearRatio*min(rounds, average) && affects(sys, m.Takes, t)
+	})
 }
 
 // firstYearUnavailability returns the average unavailability in the first year, by the name of the target. It takes the

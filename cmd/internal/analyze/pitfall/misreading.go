@@ -271,7 +271,7 @@ func (c *misreadingCheck) mentions(matches func(syntax.Node) bool) bool {
 }
 
 // affects reports whether t depends on any of parts.
-func (c *misreadingCheck) affects(parts []int, t model.Target) bool {
+func affects(sys *model.System, parts []int, t model.Target) bool {
 	isListed := func(part int) bool { return slices.Contains(parts, part) }
-	return slices.ContainsFunc(c.System.Around(t.Node), isListed) // Around lists the parts that can affect t
+	return slices.ContainsFunc(sys.Around(t.Node), isListed) // Around lists the parts that can affect t
 }

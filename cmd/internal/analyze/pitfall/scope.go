@@ -45,8 +45,8 @@ func (c *misreadingCheck) partialOutagesNote() *model.Diagnostic {
 		return &model.Diagnostic{
 			Code: "N339",
 			Pos:  q.Pos,
-			Summary: fmt.Sprintf("An outage counts even if only a few requests fail. If most requests must fail, `%s` "+
-				"has about %.2g outages per year, not %.2g.", t.Name, changed.Value, written.Value),
+			Summary: fmt.Sprintf("An outage counts even if only a few requests fail. If most requests must fail, the number "+
+				"of outages of `%s` is %s per year, not %s.", t.Name, quantity.InProse(changed), quantity.InProse(written)),
 			Help: "To count only those outages, add `up at 50%` to the service.",
 		}
 	}
@@ -75,7 +75,7 @@ func (c *misreadingCheck) firstMaintenanceNote() *model.Diagnostic {
 			comesEarly := firstStart < interval
 			isNearMTTF := firstStart/mediumFactor <= mttf.Value && mttf.Value <= firstStart*smallFactor
 			isOutage := !m.Inspects && !m.Announced
-			causesEarlyFailure := isOutage && comesEarly && isNearMTTF && c.affects(m.Takes, r.Target)
+			causesEarlyFailure := isOutage && comesEarly && isNearMTTF && affects(c.System, m.Takes, r.Target)
 			if !causesEarlyFailure {
 				continue
 			}

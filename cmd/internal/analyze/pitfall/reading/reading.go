@@ -28,6 +28,9 @@ type Reading struct {
 	// MostAdded limits the unavailability that the edit adds, so that a slow calculation can be skipped. 0 means unknown.
 	MostAdded float64
 
+	// These make the note minor if the edit lowers or raises the downtime without changing a verdict.
+	MinorIfBetter, MinorIfWorse bool
+
 	// Copied is set if the reading shares a dependency among copies. One statement can have several such readings.
 	Copied *CopiedDependency
 

@@ -51,10 +51,11 @@ func (c cluster) replicas() string {
 func (f *finder) allReplicas() {
 	for _, c := range f.clusters() {
 		isWarning := func(d model.Diagnostic) bool { return d.Code == "W119" && d.Pos == c.node.Pos }
-		if c.node.Loads != nil || !slices.ContainsFunc(f.reported, isWarning) {
+		name := lastName(c.Part)
+		hasOtherUsers := f.references(name) > 1 // the capacity would change them too
+		if c.node.Loads != nil || !slices.ContainsFunc(f.reported, isWarning) || hasOtherUsers {
 			continue
 		}
-		name := lastName(c.Part)
 		share := fmt.Sprintf("%g%%", math.Ceil(1e4/float64(c.node.K))/100) // together they must serve all requests
 		runs := "runs 1 of " + c.replicas()
 		edit := replace(c.K, "1")

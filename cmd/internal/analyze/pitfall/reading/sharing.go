@@ -91,6 +91,8 @@ func (f *finder) shareAmong(copies *syntax.Members, ref *syntax.Ref) {
 		help("To share it, %s.", copied.action)
 	r.confirm("")
 	r.Copied = copied
+	r.MinorIfBetter = true
+	r.MinorIfWorse = slices.ContainsFunc(f.statements, isExternal) // its author knows how to share a dependency
 }
 
 // A CopiedDependency is a dependency or failure domain of which each copy of a service has its own.

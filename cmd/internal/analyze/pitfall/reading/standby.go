@@ -53,7 +53,10 @@ func (f *finder) noFailback() {
 		for _, child := range n.Children {
 			names = append(names, shortName(f.sys.NameOf(child)))
 		}
-		if n.Waiting.Returns || len(lists.Unique(names)) == 1 {
+		// A standby always leaves a spare that has to start for a member that keeps running.
+		keepsRunning := func(member int) bool { return f.partOf(member) == nil || f.partOf(member).Start() == model.None }
+		returnsAnyway := keepsRunning(n.Children[0]) && !slices.ContainsFunc(n.Children[1:], keepsRunning)
+		if n.Waiting.Returns || returnsAnyway || len(lists.Unique(names)) == 1 {
 			continue
 		}
 		f.add(s.Name, f.extend(s, "returns")).
@@ -180,9 +183,10 @@ func (f *finder) slowManualFailover() {
 		waiting := *s
 		waiting.Else = nil
 		name := shortName(primary.Template)
-		f.add(s.Name, replace(s, syntax.Written(&waiting))).
+		r := f.add(s.Name, replace(s, syntax.Written(&waiting))).
 			means("A manual failover takes its whole time, even if `%s` is back before it ends.", name).
 			otherwise("If nobody fails over by hand, and the group waits for `%s`", name).
 			help("To wait for `%s` after a failed failover, remove `else` and the time after it.", name)
+		r.MinorIfWorse = true
 	}
 }
