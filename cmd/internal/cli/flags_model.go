@@ -6,6 +6,8 @@ import (
 
 	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
 )
 
 // ModelFlags are the flags of commands that read a model and report on it.
@@ -17,6 +19,15 @@ type ModelFlags struct {
 	Mission  flagtype.Duration    // the period that the system must survive
 
 	Components bool // see compiled.Variant
+	All        bool // --all, if the command binds it: show everything, including minor warnings
+}
+
+// Shown returns the diagnostics that the flags ask for.
+func (f *ModelFlags) Shown(diagnostics []model.Diagnostic) []model.Diagnostic {
+	if f.All {
+		return diagnostics
+	}
+	return summary.WithoutMinor(diagnostics)
 }
 
 // Bind adds --set, --system, --scenario, --mission and --at to a command.

@@ -25,7 +25,7 @@ func (p *Program) Load(files []string, f *ModelFlags) (*analyze.Analyzer, error)
 	if err := p.guardDestinations(); err != nil {
 		return nil, err
 	}
-	p.ShowDiagnostics(m.Diagnostics, model.Warning)
+	p.ShowDiagnostics(f.Shown(m.Diagnostics), model.Warning)
 	if m.System == nil { // The model has errors, which were just shown.
 		return nil, &exit.Error{Code: exit.CodeInvalid}
 	}

@@ -85,8 +85,9 @@ func followAdvice(t *testing.T, command, flags, source string) (followed int) {
 		if slices.Contains([]string{" exits", " fails"}, purpose) || strings.HasPrefix(command, verb) && own == "" {
 			continue
 		}
-		if isNext && !strings.Contains(own, flags) {
-			t.Errorf("%s loses its flags in %q", command, m[0])
+		hasMovedMission := verb == "improve" && strings.Contains(text, "First write `mission")
+		if isNext && (file == "" || !strings.Contains(own, flags) && !hasMovedMission) {
+			t.Errorf("%s loses its file or its flags in %q", command, m[0])
 		}
 		os.Remove("better.nines")
 		code, output := paste(verb + cmp.Or(file, " m.nines") + own)

@@ -62,7 +62,7 @@ func (d *decider) drill(ctx context.Context, q *model.Requirement) (model.Verdic
 	cause := d.sys.Targets[q.Target].Name + " does not recover while the failure lasts"
 	if delay := found.Delay; delay.What != "" {
 		mean := model.Value{Measure: model.MeanOutage, Method: model.Exact, Value: roundToTwoDigits(delay.Mean)}
-		cause = fmt.Sprintf("%s, about %s in a late drill", delay.What, quantity.InProse(mean))
+		cause = fmt.Sprintf("%s, about %s when recovery takes too long", delay.What, quantity.InProse(mean))
 	}
 	v.Remarks = append(v.Remarks, "main cause: "+cause)
 	return v, nil

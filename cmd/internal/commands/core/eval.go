@@ -26,12 +26,11 @@ type evalFlags struct {
 	until  flagtype.Share // the precision that a simulation must reach, relative to each value
 	each   bool           // list every cause of downtime instead of grouping similar ones
 	ranges bool           // calculate the likely ranges that follow from uncertain params, even if that is slow
-	all    bool           // print every table and note
 }
 
 // showsOnlySummary reports whether no measure beyond those of the summary is printed or counted.
 func (f *evalFlags) showsOnlySummary() bool {
-	return f.Format.Value == "text" && !f.all && f.method.Value != string(analyze.Exact)
+	return f.Format.Value == "text" && !f.All && f.method.Value != string(analyze.Exact)
 }
 
 // EvalCommand defines `nines eval`.
@@ -57,7 +56,7 @@ eval exits with 0 even if a requirement is missed. Use nines check in CI.`,
 	f.method = flagtype.NewChoice(string(analyze.Auto), string(analyze.Exact), string(analyze.Approximate))
 	flags := c.Flags()
 	flags.Lookup("scenario").Usage += `, or "all" to compare every scenario in one table`
-	flags.BoolVar(&f.all, "all", false, cli.AllUsage)
+	flags.BoolVar(&f.All, "all", false, cli.AllUsage)
 	flags.Var(&f.method, "method", "`METHOD`: auto, exact (leave out other values), or approximate (never simulate)")
 	flags.BoolVar(&f.verify, "verify", false, "cross-check the results by simulation, and exit with 1 if they disagree")
 	flags.Var(&f.until, "until",
@@ -115,8 +114,8 @@ func eval(p *cli.Program, files []string, f *evalFlags) error {
 		}
 	}
 	r := present.Evaluation(a, e, v)
-	r.Each = f.each || f.all
-	r.Complete = f.all
+	r.Each = f.each || f.All
+	r.Complete = f.All
 	if err := p.Publish(r, &f.OutputFlags); err != nil {
 		return err
 	}

@@ -30,7 +30,7 @@ func evalScenarios(p *cli.Program, files, names []string, f *evalFlags) error {
 		fresh := slices.DeleteFunc(slices.Clone(diagnostics), func(d model.Diagnostic) bool {
 			return slices.ContainsFunc(shown, func(old model.Diagnostic) bool { return old.Code == d.Code && old.Pos == d.Pos })
 		})
-		p.ShowDiagnostics(fresh, model.Warning)
+		p.ShowDiagnostics(f.Shown(fresh), model.Warning)
 		shown = append(shown, fresh...)
 	}
 	var scenarios []*analyze.Analyzer
@@ -53,7 +53,7 @@ func evalScenarios(p *cli.Program, files, names []string, f *evalFlags) error {
 		return err
 	}
 	showNew(r.Diagnostics)
-	r.Complete = f.all
+	r.Complete = f.All
 	return p.Publish(r, &f.OutputFlags)
 }
 

@@ -24,7 +24,6 @@ type explainFlags struct {
 	paths      int               // the number of minimal path sets to list
 	importance flagtype.WordList // the importance measures to show for each component
 	each       bool              // list every cause of downtime instead of grouping similar ones
-	all        bool              // show every top-level service, fix, column and note
 }
 
 // ExplainCommand defines `nines explain`.
@@ -59,7 +58,7 @@ another. --all and --format json also cover the model's other top-level results.
 	flags.Var(&f.importance, "importance",
 		"show importance `MEASURES` for every component: "+strings.Join(f.importance.Options, ", "))
 	flags.BoolVar(&f.each, "each", false, "list every cause of downtime instead of grouping similar ones")
-	flags.BoolVar(&f.all, "all", false, "show every top-level service, fix, column and note")
+	flags.BoolVar(&f.All, "all", false, "show every top-level service, fix, column and note")
 	f.LimitFlags.Bind(c)
 	f.OutputFlags.Bind(c, render.Formats(new(explained.Explained))...)
 	c.PreRunE = p.PlanOutput
@@ -83,12 +82,12 @@ func explain(p *cli.Program, files []string, f *explainFlags, cutsAsked bool) er
 		Cuts:          f.cuts,
 		Order:         f.order,
 		Paths:         f.paths,
-		AllFixes:      f.all || isJSON,
+		AllFixes:      f.All || isJSON,
 		Importance:    len(f.importance.Chosen) > 0 || isJSON,
 		NoSummary:     isJSON,
 		DowntimeFixes: isJSON,
-		SummarizeAll:  f.all,
-		HeadlineOnly:  !f.all && !isJSON, // explain only the service that `nines eval` summarizes
+		SummarizeAll:  f.All,
+		HeadlineOnly:  !f.All && !isJSON, // explain only the service that `nines eval` summarizes
 	})
 	if err != nil {
 		return err
@@ -98,8 +97,8 @@ func explain(p *cli.Program, files []string, f *explainFlags, cutsAsked bool) er
 	r.Columns = f.importance.Chosen // the importance measures to show for each component
 	r.Rows = f.cuts                 // the number of cut sets to list
 	r.CutsAsked = cutsAsked
-	r.Each = f.each || f.all
-	r.Complete = f.all
+	r.Each = f.each || f.All
+	r.Complete = f.All
 	r.Stopped = p.MustStop()
 	if err := p.Publish(r, &f.OutputFlags); err != nil {
 		return err

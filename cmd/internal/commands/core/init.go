@@ -56,4 +56,5 @@ const initNextSteps = `Created %[1]s. Edit it to describe your system, then run:
   nines eval %[2]s     # availability, time to failure, top causes
   nines check %[2]s    # whether the SLO is met (for CI)
   nines explain %[2]s  # which fixes would help most
+  nines watch %[2]s    # edit it in your browser, with live results
 `

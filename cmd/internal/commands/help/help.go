@@ -57,10 +57,16 @@ the core language, which is enough for most models.`,
 	}
 }
 
+// storeTopics are not keywords, but the help for `store` explains them.
+var storeTopics = []string{"erasure", "raid"}
+
 // showHelp prints the help for the topic that words name. A word that is both a command and a keyword, such as "check",
 // gets both texts.
 func showHelp(root *cobra.Command, words []string) error {
 	out := root.OutOrStdout()
+	if len(words) > 0 && slices.Contains(storeTopics, strings.ToLower(words[0])) {
+		words = []string{"store"}
+	}
 	keyword := keywordHelp(words)
 	command, _, err := root.Find(words)
 	switch {

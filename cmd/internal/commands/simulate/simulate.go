@@ -42,7 +42,6 @@ type simulateFlags struct {
 	checkpoint   string          // the file in which to save the progress, or ""
 	resume       string          // the checkpoint to continue from, or ""
 	progressMode flagtype.Choice // how to show the progress
-	all          bool            // print every table and note
 }
 
 // newSimulateFlags adds the flags of simulate to a command. `nines merge` uses it too, to restore the saved flags.
@@ -56,7 +55,7 @@ func newSimulateFlags(c *cobra.Command) *simulateFlags {
 	}
 	f.ModelFlags.Bind(c)
 	flags := c.Flags()
-	flags.BoolVar(&f.all, "all", false, cli.AllUsage)
+	flags.BoolVar(&f.All, "all", false, cli.AllUsage)
 	flags.Var(&f.until, "until", "stop when each confidence interval is within `P` of its value, such as 1%")
 	flags.IntVar(&f.runs, "runs", 0, "stop after `N` runs")
 	flags.Var(&f.time, "time", "stop after `T` of real time, such as 30s")
@@ -225,7 +224,7 @@ func (s *simulation) run(opts analyze.SimulateOptions) error {
 func (s *simulation) writeResult(found *analyze.Simulated) error {
 	s.ShowDiagnostics(found.Notes, model.Warning)
 	r := present.Simulated(s.analyzer, found)
-	r.Complete = s.all
+	r.Complete = s.All
 	if !found.Converged {
 		r.Simulation.Unfinished = fmt.Sprintf("stopped before --until %s was reached", s.until.Text)
 	}

@@ -44,6 +44,7 @@ type Block struct {
 
 	Verdicts []RequirementRow   // the content if Kind is VerdictsKind
 	Notes    []model.Diagnostic // the content if Kind is NotesKind
+	Command  string             // the command that a NextKind or CommandKind suggests; it stays on one line, to be pasted
 }
 
 // A Kind says how a [Block] is laid out.
@@ -57,8 +58,8 @@ const (
 	VerdictsKind      // a caption, and requirements with whether they are met
 	NotesKind         // notes with their codes
 	LegendKind        // a line that is added to the header of the document
-	NextKind          // a suggestion of what to run next
-	CommandKind       // the same, if it is a whole command, which stays on one line so that it can be pasted
+	NextKind          // a suggestion of what to do next, for a reader at a command line
+	CommandKind       // a command to run next, which Markdown and pages show too
 )
 
 // Paragraphs returns a block that has only some lines of text. They are laid out like the footnotes of a table.
@@ -81,11 +82,16 @@ func Notes(notes []model.Diagnostic) Block {
 	return Block{Kind: NotesKind, Notes: notes}
 }
 
-// NextStep returns the last line of an output, which suggests what to run next.
+// NextStep returns the last line of an output, which suggests a step that is not a command, such as an edit.
 func NextStep(text string) Block { return Block{Kind: NextKind, Footnotes: []string{"Next: " + text}} }
 
-// NextCommand is like NextStep for a whole command.
-func NextCommand(command string) Block { return Block{Kind: CommandKind, Footnotes: []string{command}} }
+// NextRun is like NextStep for a whole command. The sentences of purpose go below it.
+func NextRun(command, purpose string) Block {
+	return Block{Kind: NextKind, Command: command, Footnotes: []string{purpose}}
+}
+
+// NextCommand is like NextRun for a command that needs no explanation, and belongs in every format.
+func NextCommand(command string) Block { return Block{Kind: CommandKind, Command: command} }
 
 // WithCaption returns the table with a caption and without its empty columns. A table without rows becomes empty.
 func (t Block) WithCaption(caption ...string) Block {

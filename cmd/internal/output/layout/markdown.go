@@ -49,7 +49,7 @@ func (t Block) WriteMarkdown(b *strings.Builder) {
 		t.markdownFootnotes(b)
 	case NextKind: // a reader of Markdown is not at a command line
 	case CommandKind:
-		fmt.Fprintf(b, "\nNext: %s\n", CodeSpan(t.Footnotes[0]))
+		fmt.Fprintf(b, "\nNext: %s\n", CodeSpan(t.Command))
 	default:
 		t.markdown(b)
 	}

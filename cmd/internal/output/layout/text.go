@@ -50,11 +50,14 @@ func (t Block) WriteText(b *strings.Builder, style Style) {
 		}
 	case LegendKind:
 		style.WriteParagraph(b, "", t.Footnotes[0], style.Dim)
-	case NextKind:
+	case NextKind, CommandKind:
 		b.WriteString("\n")
-		style.WriteParagraph(b, " ", t.Footnotes[0], style.Dim)
-	case CommandKind:
-		fmt.Fprintf(b, "\n %s\n", style.Dim.Render("Next: "+t.Footnotes[0]))
+		if t.Command != "" {
+			fmt.Fprintf(b, " %s\n", style.Dim.Render("Next: "+t.Command))
+		}
+		for _, text := range t.Footnotes {
+			style.WriteParagraph(b, " ", text, style.Dim)
+		}
 	}
 }
 

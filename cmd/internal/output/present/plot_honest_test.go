@@ -134,11 +134,11 @@ func TestBoxesOfFailover(t *testing.T) {
 		t.Errorf("the active region is a standby: %+v", g.Edges)
 	}
 	g, _ = p.diagram(t.Context(), BlocksView)
-	p.contains(fmt.Sprint(p.box(g, "site itself").Lines), "top trigger: ")
+	p.contains(fmt.Sprint(p.box(g, "site itself").Lines), "largest cause: ")
 	for _, id := range []string{"region[1].db", "region[2].db"} { // Their replicas cause too little to get blocks.
 		p.contains(fmt.Sprint(p.box(g, id).Lines), "standby, pg × 2")
 	}
 	g, _ = p.diagram(t.Context(), DomainsView)
-	p.contains(fmt.Sprint(p.box(g.AsText, "cause site").Lines), "across failure domains", "top trigger: ")
-	p.contains(fmt.Sprint(p.draw(causesKind).(*chart.Table).Rows), "Region failover (top trigger: ")
+	p.contains(fmt.Sprint(p.box(g.AsText, "cause site").Lines), "across failure domains", "largest cause: ")
+	p.contains(fmt.Sprint(p.draw(causesKind).(*chart.Table).Rows), "Region failover (largest cause: ")
 }

@@ -65,11 +65,8 @@ func yearChart(ctx context.Context, a *analyze.Analyzer, service string, runs in
 func storyCommand(a *analyze.Analyzer, service string, runs int) string {
 	in := report.NewInput(a.Name(), a.Variant.Scenario, a.Variant.Set, a.System)
 	in.GivenMission = summary.YearLength
-	head := "simulate"
-	for _, path := range a.Paths {
-		head += " " + summary.ShellFile(path)
-	}
-	var words []string
+	in.Paths = a.Paths
+	words := []string{"--story", "typical"}
 	// The lead can depend on the mission, so name the service unless there is no other.
 	if a.Targets != nil || len(a.Services()) > 1 {
 		words = append(words, "--system", model.ShellWord(service))
@@ -80,5 +77,5 @@ func storyCommand(a *analyze.Analyzer, service string, runs int) string {
 	if a.Seed != 1 {
 		words = append(words, "--seed", strconv.FormatUint(a.Seed, 10))
 	}
-	return in.Suggest(head+" --story typical", words...)
+	return in.Suggest("simulate", words...)
 }

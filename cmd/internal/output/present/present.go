@@ -30,6 +30,7 @@ func newReportOn(command string, m *compiled.Model, sys *model.System) report.Re
 	r := report.New(command, report.NewInput(m.Name(), m.Variant.Scenario, m.Variant.Set, sys), sys)
 	r.FaultTree = m.FaultTree
 	r.GivenMission = m.Variant.Mission
+	r.Paths = m.Paths
 	r.UsesFiles = len(m.Texts) > 1
 	return r
 }

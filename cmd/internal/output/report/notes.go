@@ -26,7 +26,8 @@ func (r *Report) NotesAbout(
 	for _, res := range r.Results {
 		results = append(results, res.ToModel())
 	}
-	notes := slices.Concat(r.generalNotes(), summary.AbsenceNotes(results, absenceNeedsNote), summary.ValueNotes(shown))
+	explained := lists.Filter(shown, func(v summary.Shown) bool { return r.Complete || !r.isSideEstimate(v) })
+	notes := slices.Concat(r.generalNotes(), summary.AbsenceNotes(results, absenceNeedsNote), summary.ValueNotes(explained))
 	if r.FaultTree { // its basic events normally have only a probability, so missing repair times need no note
 		notes = slices.DeleteFunc(notes, func(d model.Diagnostic) bool { return d.Code == model.NoRepairTime.Code() })
 	}
@@ -42,6 +43,14 @@ func (r *Report) NotesAbout(
 		ranked = append(ranked, d)
 	}
 	return ranked
+}
+
+// isSideEstimate reports whether v has an estimated error, and neither a headline nor a verdict depends on it.
+func (r *Report) isSideEstimate(v summary.Shown) bool {
+	isRequired := func(q Requirement) bool {
+		return q.Name == v.Service && quantity.IsAboutOutages(model.Measure(q.Measure))
+	}
+	return v.NoteCode() == model.EstimateCode && quantity.IsAboutOutages(v.Measure) && !slices.ContainsFunc(r.verdicts(), isRequired)
 }
 
 // generalNotes returns the notes among the diagnostics, except those that say why a measure has no value. The

@@ -30,8 +30,9 @@ type Input struct {
 	Scenario string    `json:"scenario,omitempty"` // the selected scenario; absent for the model as written
 	Set      []Setting `json:"set,omitempty"`      // params that were given on the command line
 
-	GivenMission float64 `json:"given_mission,omitempty" schema:"positive"` // the value of --mission, in seconds
-	UsesFiles    bool    `json:"-"`                                         // a plan may change other files, which --write cannot save
+	GivenMission float64  `json:"given_mission,omitempty" schema:"positive"` // the value of --mission, in seconds
+	Paths        []string `json:"-"`                                         // the files that File lists, of which a fault tree can have several; may be nil
+	UsesFiles    bool     `json:"-"`                                         // a plan may change other files, which --write cannot save
 }
 
 // A Setting is one --set flag.

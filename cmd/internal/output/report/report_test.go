@@ -245,7 +245,8 @@ func TestGolden(t *testing.T) {
 func TestWidth(t *testing.T) {
 	for _, columns := range []int{60, 80, 100} {
 		for _, r := range []*Report{analytic(), simulated(), withDistributions(), mission()} {
-			reporttest.Fits(t, r.Text(layout.NewStyle(columns, false)), columns)
+			blocks := r.Document(columns).Blocks
+			reporttest.Fits(t, r.Text(layout.NewStyle(columns, false)), columns, blocks[len(blocks)-1].Command)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -253,6 +254,11 @@ func differsVisibly(v model.Value, res Measures, m model.Measure) bool {
 // resultTable returns a table with the given columns and a row for each result that has a value in them. The first
 // heading is the kind of the first result, such as SERVICE. A subheading marks each change of kind.
 func (r *Report) resultTable(columns []column) (t layout.Block) {
+	if i := slices.Index(columns, columnOf(model.RunningCost)); i >= 0 && len(r.Results) > 1 {
+		t = r.resultTable(slices.Delete(slices.Clone(columns), i, i+1))
+		t.Footnotes = append(t.Footnotes, r.runningCostNote(slices.Contains(columns, columnOf(model.TotalCost))))
+		return t
+	}
 	var cells [][]string // by column and result
 	for _, c := range columns {
 		cells = append(cells, r.cells(c))
@@ -293,6 +299,19 @@ func (r *Report) resultTable(columns []column) (t layout.Block) {
 	}
 	t.Footnotes = append(t.Footnotes, lists.WithoutEmpty(LifeNote(r.Results, measures))...)
 	return t
+}
+
+// runningCostNote states the running cost, which is the same in every result.
+func (r *Report) runningCostNote(hasTotals bool) string {
+	amount := cmp.Or(r.cells(columnOf(model.RunningCost))...)
+	if len(r.Headline) > 0 {
+		amount = strings.TrimSpace(amount + " " + safe.Text(r.Headline[0].Currency))
+	}
+	note := "The whole model costs " + amount + " per month to run."
+	if hasTotals {
+		note += " Each total includes all of that."
+	}
+	return note
 }
 
 // hasServiceHours reports whether the yearly downtime among measures counts only a part of the year.

@@ -98,7 +98,7 @@ func (w *Writer) shortfall() string {
 		return "must be met in " + quantity.ShortShare(q.Confidence) + " of " + WindowsName(q.Window)
 	}
 	if q.Within > 0 {
-		return "needs " + quantity.ShortShare(q.Bound) + " of " + casesOf(q)
+		return quantity.ShortShare(q.Bound) + " of " + casesOf(q) + " must " + verbOf(q) + " in time"
 	}
 	if IsAvailabilityForm(m) {
 		return w.downtimeShortfall()

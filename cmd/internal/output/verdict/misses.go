@@ -79,19 +79,23 @@ func AsClause(result string, v *model.Verdict, sys *model.System) string {
 	return "the prediction is " + text + rest
 }
 
-// inTimeClause returns a clause such as "only 77 % of drills recover in time; it needs 90 %".
+// inTimeClause returns a clause such as "only 77 % of drills recover in time, but 90 % must".
 func inTimeClause(v *model.Verdict, share string) string {
 	q := v.Requirement
-	verb := "succeed"
-	switch {
-	case q.Survives != nil:
-		verb = "recover"
-	case q.Measure == model.Recovered:
-		verb = "end"
-	}
-	clause := share + " of " + casesOf(q) + " " + verb + " in time"
+	clause := share + " of " + casesOf(q) + " " + verbOf(q) + " in time"
 	if v.Status == model.Fail {
-		return "only " + clause + "; it needs " + quantity.ShortShare(q.Bound)
+		return "only " + clause + ", but " + quantity.ShortShare(q.Bound) + " must"
 	}
 	return clause
+}
+
+// verbOf says what the cases of q must do within its time limit.
+func verbOf(q *model.Requirement) string {
+	switch {
+	case q.Survives != nil:
+		return "recover"
+	case q.Measure == model.Recovered:
+		return "end"
+	}
+	return "succeed"
 }

@@ -204,9 +204,9 @@ func (f Failover) asCause(triggers []model.Cost) model.Cost {
 // IsCloseTo reports whether a cause with the given share is so near the largest that naming only that one would mislead.
 func IsCloseTo(share, largest float64) bool { return share >= 0.8*largest }
 
-const triggerLead = "top trigger"
+const triggerLead = "largest cause"
 
-// TopTrigger returns a text such as "top trigger: db" for a cause that JoinFailovers has added, and "" for any other.
+// TopTrigger returns a text such as "largest cause: db" for a cause that JoinFailovers has added, and "" for any other.
 func TopTrigger(c model.Cost) string {
 	if c.Cause != "takeover" || c.Modes == nil || len(*c.Modes) != 1 {
 		return ""

@@ -86,7 +86,7 @@ func (s *Summary) Caveat(diagnostics []model.Diagnostic) string {
 // the notes that appear on many correct models. Only the complete output and `nines check` print those.
 func WorthActingOn(notes []model.Diagnostic, shown []Shown) []model.Diagnostic {
 	a := AccuracyOf(shown)
-	return slices.DeleteFunc(WithoutHarmless(notes, shown), func(d model.Diagnostic) bool {
+	return slices.DeleteFunc(WithoutHarmless(WithoutMinor(notes), shown), func(d model.Diagnostic) bool {
 		switch d.Code {
 		case IndependenceCode: // the headline says it, if it concerns the headline
 			return true
@@ -99,6 +99,11 @@ func WorthActingOn(notes []model.Diagnostic, shown []Shown) []model.Diagnostic {
 		}
 		return false
 	})
+}
+
+// WithoutMinor returns a copy of list without the diagnostics about things that the author probably intends.
+func WithoutMinor(list []model.Diagnostic) []model.Diagnostic {
+	return lists.Filter(list, func(d model.Diagnostic) bool { return !d.Minor })
 }
 
 // WithoutHarmless returns a copy of notes. It leaves out the compiler's notes on approximations, if these have little

@@ -120,16 +120,14 @@ func VerdictNotes(options []Option, status model.Status, maxNames int) []string 
 	return notes
 }
 
-// withValues adds to a requirement its values with some options. Of many, it gives the first and the last.
+// withValues adds to a requirement its values with some options. It leaves out a long list.
 func withValues(text string, values []string) string {
 	const maxValues = 3
-	switch {
-	case len(values) == 0:
-		return text
-	case len(lists.Unique(values)) == 1:
+	if len(lists.Unique(values)) == 1 {
 		values = values[:1]
-	case len(values) > maxValues:
-		values = []string{values[0], "…", values[len(values)-1]}
+	}
+	if len(values) == 0 || len(values) > maxValues {
+		return text
 	}
 	return text + " (" + strings.Join(values, ", ") + ")"
 }

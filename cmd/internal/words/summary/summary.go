@@ -398,7 +398,8 @@ func (b *builder) addOutages() {
 func (b *builder) outageRate(count model.Value) string {
 	rate := b.show(b.service, count) + " per year"
 	mayBeZero := count.Value == 0 || (count.Bounded && count.Low <= 0) // the time between outages would be infinite
-	if count.Value >= 1 || mayBeZero {
+	const aboutOne = 0.95
+	if count.Value >= aboutOne || mayBeZero {
 		return rate
 	}
 	between := count

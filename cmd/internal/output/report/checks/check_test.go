@@ -60,6 +60,7 @@ func TestCheckGolden(t *testing.T) {
 // TestCheckWidth checks that the text of check fits the terminal, without trailing spaces or escape sequences.
 func TestCheckWidth(t *testing.T) {
 	for _, columns := range []int{80, 100} {
-		reporttest.Fits(t, New(judged(true), nil).Text(layout.NewStyle(columns, false)), columns)
+		c := New(judged(true), nil)
+		reporttest.Fits(t, c.Text(layout.NewStyle(columns, false)), columns, c.Reports[0].PlanCommand(""))
 	}
 }

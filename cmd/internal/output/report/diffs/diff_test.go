@@ -89,6 +89,6 @@ func TestDiffGolden(t *testing.T) {
 // TestDiffWidth checks that the text of diff fits the terminal, without trailing spaces or escape sequences.
 func TestDiffWidth(t *testing.T) {
 	for _, columns := range []int{80, 100} {
-		reporttest.Fits(t, compared().Text(layout.NewStyle(columns, false)), columns)
+		reporttest.Fits(t, compared().Text(layout.NewStyle(columns, false)), columns, compared().nextStep().Command)
 	}
 }

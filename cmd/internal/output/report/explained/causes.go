@@ -253,7 +253,7 @@ func (v TargetView) SinglePointsRemark() string {
 	case summary.PossibleSingles(v.Explanation) == nil:
 		return "There is no single point of failure."
 	case summary.SinglePoints(v.Explanation) == nil:
-		return "There is no single point of failure, but one failure can make requests fail until detection or failover."
+		return "There is no single point of failure, but one failure can make requests fail if detection or failover is slow or fails."
 	}
 	for _, s := range v.Singles {
 		if s.Cause == moduleCause {

@@ -271,24 +271,24 @@ func (r *Explained) isRelevant(d model.Diagnostic, hidden []model.Target) bool {
 
 // next returns the last line, which names the command for a plan if a requirement is missed.
 func (r *Explained) next() layout.Block {
-	if r.Story.Missed() == nil || !r.IsEditable {
-		return layout.NextStep(r.nextStep())
-	}
-	missed := report.NewRequirements(r.Story.Missed(), r.Story.System)
+	var selected []string
 	if r.Selected {
-		return r.NextPlan(r.Chosen, missed)
+		selected = r.Chosen
 	}
-	return r.NextPlan(nil, missed)
+	if r.Story.Missed() == nil || !r.IsEditable {
+		return r.nextStep(report.SystemFlags(selected...))
+	}
+	return r.NextPlan(selected, report.NewRequirements(r.Story.Missed(), r.Story.System))
 }
 
 // nextStep suggests the first that applies of `nines improve`, --importance and `nines eval --all`.
-func (r *Explained) nextStep() string {
+func (r *Explained) nextStep(flags []string) layout.Block {
 	if r.HasNoTargets() {
-		return report.AddService
+		return layout.NextStep(report.AddService)
 	}
 	for i := range r.Explanations {
 		v := r.ViewOf(&r.Explanations[i])
-		if suggestion := v.improveSuggestion(); suggestion != "" {
+		if suggestion := v.improveSuggestion(); suggestion.Command != "" {
 			return suggestion
 		}
 	}
@@ -299,35 +299,33 @@ func (r *Explained) nextStep() string {
 		return x.Down > 0 && x.Down < 1 && len(lists.UniqueBy(x.Importance, declaration)) > 1
 	})
 	if ranked && len(r.Columns) == 0 {
-		return "--importance criticality ranks every component."
+		return layout.NextRun(r.Suggest("explain", append(flags, "--importance", "criticality")...), "It ranks every component.")
 	}
-	return r.Suggest("eval --all") + " shows every result for this model."
+	return layout.NextRun(r.Suggest("eval", append(flags, "--all")...), "It shows every result.")
 }
 
-// improveSuggestion returns a sentence that suggests `nines improve` for the service, or "" if that would not help.
-func (v TargetView) improveSuggestion() string {
+// improveSuggestion suggests `nines improve` for the service. The block is empty if that would not help.
+func (v TargetView) improveSuggestion() layout.Block {
 	// nines improve needs a yearly downtime to reduce, and a fix that it can write into the model.
 	hasYearlyDowntime := !v.InProbabilities() && v.Down > 0 && v.Down < 1
 	editable := slices.ContainsFunc(v.Improvements, func(i model.Improvement) bool { return i.Edits != nil })
 	if !hasYearlyDowntime || !editable {
-		return ""
+		return layout.Block{}
 	}
-	command := v.SuggestImprove(summary.ShellFile(v.File))
-	purpose := " combines fixes to reach a target."
+	var flags []string
 	// Name the service if the user did, or if there are several and no missed SLO points to one of them.
 	missesSLO := v.Story.UnmetSLO() != ""
 	ambiguous := len(v.Explanations) > 1 && !missesSLO
 	if v.Selected || ambiguous {
-		command += " --system " + model.ShellWord(safe.Text(v.Target.Name))
-		purpose = " combines fixes."
+		flags = report.SystemFlags(v.Target.Name)
 	}
 	switch {
 	case missesSLO:
-		return command + " looks for changes that meet the SLO."
+		return v.NextImprove("It looks for changes that meet the SLO.", flags...)
 	case v.Down > summary.Negligible:
-		return command + " --to " + summary.NextNine(v.Down) + purpose
+		return v.NextImprove("It combines fixes to reach that target.", append(flags, "--to", summary.NextNine(v.Down))...)
 	}
-	return ""
+	return layout.Block{}
 }
 
 // tablesWith returns all tables that explain a service, in the order of the output, from its summary to its fixes and

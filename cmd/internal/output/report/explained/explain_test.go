@@ -327,7 +327,7 @@ func TestRisks(t *testing.T) {
 func TestExplainWidth(t *testing.T) {
 	for _, columns := range []int{60, 80, 100} {
 		for _, r := range []*Explained{sampleExplanation(), tree()} {
-			reporttest.Fits(t, textOf(r, columns), columns)
+			reporttest.Fits(t, textOf(r, columns), columns, r.next().Command)
 		}
 	}
 }
