@@ -5,6 +5,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -35,6 +36,28 @@ func replace(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Check(os.WriteFile(ts.MkAbs(file), []byte(text), 0o666))
 		return
 	}
+	_, err := io.WriteString(ts.Stdout(), text)
+	ts.Check(err)
+}
+
+// decimalNumber matches a number with a fraction.
+var decimalNumber = regexp.MustCompile(`\d+\.\d+(e[-+]\d+)?`)
+
+// rounded is the script command "rounded FILE". It prints a file, or stdout, with long numbers rounded to 12 significant
+// digits. Further digits depend on whether the processor fuses multiplications with additions.
+func rounded(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 1 {
+		ts.Fatalf("usage: rounded file")
+	}
+	const digits = 12
+	text := decimalNumber.ReplaceAllStringFunc(ts.ReadFile(args[0]), func(number string) string {
+		if len(number) <= digits && !strings.Contains(number, "e") {
+			return number
+		}
+		x, err := strconv.ParseFloat(number, 64)
+		ts.Check(err)
+		return strconv.FormatFloat(x, 'g', digits, 64)
+	})
 	_, err := io.WriteString(ts.Stdout(), text)
 	ts.Check(err)
 }

@@ -70,7 +70,8 @@ func TestScripts(t *testing.T) {
 		ContinueOnError:     true, // so that one run shows every outdated expectation
 		UpdateScripts:       os.Getenv("UPDATE") != "",
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"exits": exits, "schema": schema, "saved": saved, "workflow": workflow, "hooks": hooks, "replace": replace,
+			"exits": exits, "schema": schema, "saved": saved, "workflow": workflow, "hooks": hooks,
+			"replace": replace, "rounded": rounded,
 		},
 	})
 }

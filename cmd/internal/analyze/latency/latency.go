@@ -27,6 +27,9 @@ const (
 	clearMargin = 10      // the multiples of that width by which it must be clear of the requirement
 )
 
+// rounding is the relative error that bounds allow for the sums behind them. It is about 5,000 units in the last place.
+const rounding = 1e-12
+
 // A Calculation answers one requirement with `answers within`.
 type Calculation struct {
 	// System has the targets whose unavailabilities Answer needs. The first is the target of the requirement.
@@ -239,6 +242,8 @@ func valueOf(late model.Estimate, inputs []model.Value) model.Value {
 		}
 	}
 	if v.Bounded {
+		late.Low *= 1 - rounding
+		late.High = clamp(late.High * (1 + rounding))
 		v.Low, v.High = 1-late.High, 1-late.Low
 		v.Complement = late
 	}
