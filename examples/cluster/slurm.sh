@@ -4,8 +4,8 @@
 #   parts=$(sbatch --parsable slurm.sh shop.nines)
 #   sbatch --dependency=afterok:$parts --wrap 'nines merge parts/*.part'
 #
-# To repeat a task that was killed, use scontrol requeue. Do not submit a new array with only that task,
-# because it would run as shard 1 of 1.
+# To repeat a task that was killed, use scontrol requeue, and then submit the merge again, because its dependency has
+# failed. Do not submit a new array with only that task, because it would run as shard 1 of 1.
 #
 #SBATCH --job-name=nines
 #SBATCH --array=1-10

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -47,6 +48,8 @@ var FlagNames = []string{
 // Difference describes the first difference between the simulations of two checkpoints or part files, as a clause that
 // calls r "the first" and other "the second". It returns "" if they are the same simulation.
 func (r *Record) Difference(other *Record) string {
+	r = r.withPaths(unixPath)
+	other = other.withPaths(unixPath)
 	switch {
 	case !slices.Equal(r.Files, other.Files):
 		return fmt.Sprintf("the model is %s in the first and %s in the second",
@@ -78,7 +81,7 @@ const (
 //	<r as JSON>
 //	<the simulator's state>
 func (r *Record) Bytes() []byte {
-	header, err := json.Marshal(r)
+	header, err := json.Marshal(r.withPaths(filepath.ToSlash))
 	if err != nil {
 		panic(err) // Numbers and strings can always be encoded.
 	}
@@ -137,7 +140,7 @@ func decode(text []byte, format int) (r *Record, ok bool) {
 		}
 	}
 	r.hasOldFormat = format < currentFormat
-	return r, true
+	return r.forSeparator(filepath.Separator), true
 }
 
 // readVersion1 sets r.Flags from the JSON header of format 1, which had a field for each flag.

@@ -1,0 +1,44 @@
+package record
+
+import (
+	"path"
+	"strings"
+
+	"nines/dsl"
+)
+
+// forSeparator returns r with the paths of a system that has the given separator. A file stores slashes, but releases
+// up to 1.7 stored backslashes on Windows.
+func (r *Record) forSeparator(separator rune) *Record {
+	if separator == '\\' {
+		return r.withPaths(func(file string) string { return strings.ReplaceAll(file, "/", `\`) })
+	}
+	converted := r.withPaths(unixPath)
+	for file, text := range converted.Texts {
+		for _, used := range dsl.Parse(file, text).Uses() {
+			if _, found := converted.Texts[path.Join(path.Dir(file), used)]; !found {
+				return r // The backslashes are part of the names, as Unix allows.
+			}
+		}
+	}
+	return converted
+}
+
+// unixPath returns a path of Windows with slashes. The two at the start of a UNC path become one, as path.Join has it.
+func unixPath(file string) string {
+	return strings.ReplaceAll(strings.ReplaceAll(file, `\`, "/"), "//", "/")
+}
+
+// withPaths returns a copy of r in which each path is converted.
+func (r *Record) withPaths(convert func(string) string) *Record {
+	converted := *r
+	converted.Files = nil
+	for _, file := range r.Files {
+		converted.Files = append(converted.Files, convert(file))
+	}
+	converted.Texts = map[string][]byte{}
+	for file, text := range r.Texts {
+		converted.Texts[convert(file)] = text
+	}
+	return &converted
+}
