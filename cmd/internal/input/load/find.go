@@ -23,7 +23,7 @@ func (f *Files) Find(patterns []string, endings ...string) (files, unfollowed []
 			s.files = append(s.files, pattern)
 			continue
 		}
-		for _, name := range expand(pattern) {
+		for _, name := range Expand(pattern) {
 			info, err := os.Stat(name)
 			if err != nil {
 				return nil, nil, Unreadable(name, err)
@@ -42,12 +42,17 @@ func (f *Files) Find(patterns []string, endings ...string) (files, unfollowed []
 	return lists.UniqueBy(s.files, filepath.Clean), slices.DeleteFunc(s.unfollowed, isSearched), nil
 }
 
-// expand returns the names that match a pattern. It returns the pattern itself if that matches nothing.
-func expand(pattern string) []string {
-	if matches := glob(pattern); len(matches) > 0 {
-		return matches
+// Expand replaces each glob pattern with the names that match it. A pattern that matches nothing stays, and so does the
+// name of an existing file.
+func Expand(patterns ...string) (names []string) {
+	for _, pattern := range patterns {
+		matches := glob(pattern)
+		if len(matches) == 0 {
+			matches = []string{pattern}
+		}
+		names = append(names, matches...)
 	}
-	return []string{pattern}
+	return names
 }
 
 // glob is like filepath.Glob, but skips sidecars, and takes each element of the path literally if it exists.
@@ -174,8 +179,24 @@ func realPath(path string) string {
 
 // pathWithin returns the way from a folder to path, with slashes, and whether it stays in the folder.
 func pathWithin(folder, path string) (string, bool) {
-	relative, err := filepath.Rel(folder, path)
+	relative, err := filepath.Rel(folder, respelled("", path, folder))
 	return filepath.ToSlash(relative), err == nil && filepath.IsLocal(relative)
+}
+
+// respelled returns a path with its start spelled as given, if the two differ only in a letter case that the disk
+// ignores. Relative paths start at folder.
+func respelled(folder, path, start string) string {
+	typed := path[:min(len(start), len(path))]
+	if typed == start || !strings.EqualFold(typed, start) {
+		return path
+	}
+	// SameFile is false for a file that does not exist.
+	asTyped, _ := os.Stat(filepath.Join(folder, typed))
+	asGiven, _ := os.Stat(filepath.Join(folder, start))
+	if !os.SameFile(asTyped, asGiven) {
+		return path
+	}
+	return start + path[len(start):]
 }
 
 // ModelsInFolder returns the model files in the current folder, sorted by name. It skips hidden files, such as the

@@ -16,7 +16,8 @@ func (r *revision) formerPath(absent *absence, text []byte) (string, error) {
 	// Each renaming has three fields: its status, the old path and the new path. It may be that of a submodule.
 	fields, err := absent.changes("--diff-filter=R", "--name-status")
 	for i := 0; i+2 < len(fields); i += 3 {
-		if rest, found := strings.CutPrefix(absent.path, fields[i+2]); found && (rest == "" || rest[0] == '/') {
+		now := fields[i+2]
+		if rest, found := strings.CutPrefix(respelled(absent.root, absent.path, now), now); found && (rest == "" || rest[0] == '/') {
 			return fields[i+1] + rest, nil
 		}
 	}

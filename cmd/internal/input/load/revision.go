@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"nines/cmd/internal/words/failure"
@@ -203,7 +205,7 @@ func (r *revision) readPath(file string, linksLeft int) ([]byte, error) {
 			}
 			r.trees[entry.id] = entries
 		}
-		entry = r.trees[entry.id][name]
+		entry = entryOf(r.trees[entry.id], filepath.Join(r.root, path.Join(names[:i]...)), name)
 		if entry.id == "" {
 			return nil, &absence{snapshot: in, path: path.Join(names[start:]...)}
 		}
@@ -228,6 +230,20 @@ func (r *revision) readPath(file string, linksLeft int) ([]byte, error) {
 	}
 	text, err := in.git("cat-file", "blob", entry.id)
 	return []byte(text), err
+}
+
+// entryOf returns the entry with a name in the tree of a folder. Git knows one spelling of the name, but the disk may
+// accept any letter case.
+func entryOf(tree map[string]treeEntry, folder, name string) treeEntry {
+	if entry, found := tree[name]; found {
+		return entry
+	}
+	for _, known := range slices.Sorted(maps.Keys(tree)) {
+		if respelled(folder, name, known) == known {
+			return tree[known]
+		}
+	}
+	return treeEntry{}
 }
 
 // submodule returns a commit of the submodule in a folder of r.
