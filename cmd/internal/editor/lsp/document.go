@@ -93,15 +93,24 @@ func commonLines(a, b []string) (prefix, suffix int) {
 
 // pathOf returns the path of a file URI. Any other URI, such as that of an unsaved buffer, is returned unchanged.
 func pathOf(uri string) string {
-	u, err := url.Parse(uri)
-	if err != nil || u.Scheme != "file" || u.Path == "" {
-		return uri
+	if path := slashPathOf(uri, runtime.GOOS); path != "" {
+		return filepath.Clean(filepath.FromSlash(path))
 	}
-	path := u.Path
-	if runtime.GOOS == "windows" {
-		path = strings.TrimPrefix(path, "/") // as in /c:/models
+	return uri
+}
+
+// slashPathOf returns the path of a file URI on an operating system, with slashes. It returns "" for any other URI.
+func slashPathOf(uri, goos string) string {
+	u, err := url.Parse(strings.Replace(uri, "%24", "$", 1)) // Parse refuses the host wsl%24
+	switch {
+	case err != nil || u.Scheme != "file":
+		return ""
+	case goos != "windows":
+		return u.Path
+	case u.Host != "" && u.Host != "localhost":
+		return "//" + u.Host + u.Path
 	}
-	return filepath.Clean(filepath.FromSlash(path))
+	return strings.TrimPrefix(u.Path, "/") // as in /c:/models
 }
 
 // uriOf is the inverse of pathOf. It returns the file URI for an absolute path, and anything else unchanged.
@@ -109,11 +118,16 @@ func uriOf(path string) string {
 	if !filepath.IsAbs(path) {
 		return path
 	}
-	path = filepath.ToSlash(path)
-	if !strings.HasPrefix(path, "/") {
-		path = "/" + path
+	return fileURI(filepath.ToSlash(path))
+}
+
+// fileURI returns the URI for an absolute path with slashes.
+func fileURI(path string) string {
+	host := ""
+	if unc, isUNC := strings.CutPrefix(path, "//"); isUNC {
+		host, path, _ = strings.Cut(unc, "/")
 	}
-	return (&url.URL{Scheme: "file", Path: path}).String()
+	return (&url.URL{Scheme: "file", Host: host, Path: "/" + strings.TrimPrefix(path, "/")}).String()
 }
 
 // A position is the protocol's Position: a point between two characters. Lines and characters count from 0, and
