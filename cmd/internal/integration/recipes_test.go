@@ -95,11 +95,12 @@ func runAction(ts *testscript.TestScript, folder string, with map[string]string)
 }
 
 // hooks is the script command "hooks FILE CHANGED...". It runs the hooks that a file of the pre-commit framework
-// defines, as for a commit of the changed files.
+// defines, as for a commit of the changed files. The framework does not count deleted files as changed.
 func hooks(ts *testscript.TestScript, neg bool, args []string) {
 	type hook struct {
 		Entry, Files  string
 		PassFilenames *bool `yaml:"pass_filenames"`
+		AlwaysRun     bool  `yaml:"always_run"`
 	}
 	text := []byte(ts.ReadFile(args[0]))
 	var all []hook
@@ -113,11 +114,11 @@ func hooks(ts *testscript.TestScript, neg bool, args []string) {
 	for _, h := range all {
 		pattern := regexp.MustCompile(h.Files)
 		files := slices.DeleteFunc(slices.Clone(args[1:]), func(file string) bool { return !pattern.MatchString(file) })
-		command := strings.Fields(h.Entry)
+		command := fields(h.Entry)
 		if h.PassFilenames == nil || *h.PassFilenames {
 			command = append(command, files...)
 		}
-		if len(files) > 0 && err == nil {
+		if (len(files) > 0 || h.AlwaysRun) && err == nil {
 			err = ts.Exec(command[0], command[1:]...)
 		}
 	}
