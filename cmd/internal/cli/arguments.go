@@ -76,3 +76,14 @@ func CompleteFile(*cobra.Command, []string, string) ([]string, cobra.ShellCompDi
 	}
 	return extensions, cobra.ShellCompDirectiveFilterFileExt
 }
+
+// ExpandPatterns makes a command see the files that match its arguments, because the shells of Windows leave patterns
+// to the program. Call it once the command is complete.
+func ExpandPatterns(c *cobra.Command) {
+	expanding := func(step func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
+		return func(c *cobra.Command, args []string) error { return step(c, load.Expand(args...)) }
+	}
+	c.Args = expanding(c.Args)
+	c.PreRunE = expanding(c.PreRunE)
+	c.RunE = expanding(c.RunE)
+}

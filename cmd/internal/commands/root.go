@@ -7,6 +7,7 @@ package commands
 import (
 	"context"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -36,6 +37,10 @@ components, how often they fail and what depends on what in a small model file.
 nines calculates the uptime, the time to failure and the causes of downtime,
 analytically (eval) or by Monte Carlo simulation (simulate).`
 
+// takeFileLists are the commands that accept several files, such as those of one fault tree. The commands that also
+// search folders expand patterns as they search.
+var takeFileLists = []string{"eval", "explain", "sweep", "simulate", "merge", "report", "plot", "graph", "export"}
+
 // Root returns the top-level command with all its subcommands.
 func Root(p *cli.Program) *cobra.Command {
 	root := &cobra.Command{
@@ -62,6 +67,11 @@ func Root(p *cli.Program) *cobra.Command {
 		publish.RenderCommand(p), publish.ExportCommand(p))
 	addGroup(root, "Edit models", tools.FmtCommand(p), help.ExplainCodeCommand(p), tools.LSPCommand(p))
 	addGroup(root, help.OtherCommands, tools.NinesCommand(p), tools.VersionCommand(p))
+	for _, c := range root.Commands() {
+		if slices.Contains(takeFileLists, c.Name()) {
+			cli.ExpandPatterns(c)
+		}
+	}
 	help.Install(p, root)
 	return root
 }

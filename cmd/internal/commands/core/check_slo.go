@@ -9,6 +9,7 @@ import (
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/input/slo"
 	"nines/cmd/internal/output/report/checks"
+	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
@@ -48,7 +49,7 @@ func readSLOs(p *cli.Program, f *sloFiles) error {
 	}
 	if f.paths != nil && f.slos == nil {
 		return exit.Usage("Give --slo the YAML files of Sloth, Pyrra or OpenSLO.",
-			"There are no SLOs in %s.", lists.Or(f.paths))
+			"There are no SLOs in %s.", failure.LastName(lists.Or(f.paths)))
 	}
 	f.matcher = slo.NewMatcher(f.slos, f.servicesOf)
 	return nil

@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/dsl/draft"
 	"nines/dsl/write"
@@ -126,7 +127,7 @@ func importFiles(p *cli.Program, format *load.Format, files []string, f *importF
 		return exit.Usage("Import the whole file again with `-o FILE`.",
 			"`nines import %s` does not support --update.", format.Name)
 	}
-	return importFaultTree(p, format, files, f.output.File, f.model.Variant())
+	return importFaultTree(p, format, load.Expand(files...), f.output.File, f.model.Variant())
 }
 
 // importFaultTree converts the files of a fault tree to a model, and writes it to the file output. v holds the
@@ -217,7 +218,7 @@ func nothingToImport(format *load.Format, folders []string) error {
 		wanted = lists.Or(format.FolderFiles)
 	}
 	return exit.Usage("Name the files to import: `nines import "+format.Name+" FILE...`.",
-		"Found no %s in %s.", wanted, strings.Join(folders, ", "))
+		"Found no %s in %s.", wanted, failure.LastName(strings.Join(folders, ", ")))
 }
 
 // refuseImport shows the diagnostics that say why files cannot be imported. It returns an error without a message that

@@ -15,6 +15,7 @@ import (
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/input/terraform"
 	"nines/cmd/internal/input/tfconfig"
+	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/dsl/draft"
@@ -209,7 +210,7 @@ func noRootModule(source tfconfig.Source, folder string) error {
 	}
 	if roots == nil {
 		return exit.Usage("Name a folder with .tf files, or a plan from "+planCommands("terraform")+".",
-			"Found no Terraform files in %s.", folder)
+			"Found no Terraform files in %s.", failure.LastName(folder))
 	}
 	help := "Run `nines import terraform " + summary.ShellFile(roots[0]) + "`."
 	const mostAlternatives = 10

@@ -259,10 +259,10 @@ func (c *Client) connectionError(ctx context.Context, err error) error {
 		return failure.NoResult("Run the command again.", "A response of %s was cut off.", c)
 	case isUntrusted:
 		return failure.Invalid("Add the certificate authority to your system. On Linux, you can set SSL_CERT_FILE.",
-			"The certificate of %s is not trusted: %s.", c, c.quote(err.Error()))
+			"The certificate of %s is not trusted: %s.", c, c.quote(failure.WithoutPath(err).Error()))
 	}
 	return failure.Invalid("Check the address, and that the server is running. nines does not use a proxy.",
-		"Cannot read from %s: %s.", c, c.quote(err.Error()))
+		"Cannot read from %s: %s.", c, c.quote(failure.WithoutPath(err).Error()))
 }
 
 // decode stores the data of a response, and remembers its warnings.

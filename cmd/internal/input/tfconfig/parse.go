@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
+	wording "nines/cmd/internal/words/failure"
 	"nines/model/encoding/textfile"
 )
 
@@ -156,7 +157,7 @@ func (c *Config) readFolder(dir string, call hcl.Range) *folder {
 			"Cannot read the module in %s: it is outside the repository.", c.source.Name(dir))
 	} else if err != nil {
 		c.fail(codeInvalid, call, "Check the path of the module.",
-			"Cannot read the module in %s: %v.", c.source.Name(dir), causeOf(err))
+			"Cannot read the module in %s: %v.", c.source.Name(dir), wording.WithoutPath(err))
 	}
 	// Read the ordinary files first, and then the override files that change them.
 	for _, kind := range []fileKind{ordinaryFile, overrideFile} {
@@ -169,21 +170,13 @@ func (c *Config) readFolder(dir string, call hcl.Range) *folder {
 	return f
 }
 
-// causeOf returns the cause of an error about a file, without the name of the file.
-func causeOf(err error) error {
-	if pathError, ok := errors.AsType[*fs.PathError](err); ok {
-		return pathError.Err
-	}
-	return err
-}
-
 // readFile returns the text of a file in UTF-8, with "\n" as the line ending. It returns an error, which does not name
 // the file, if the file cannot be read, is not a regular file or is larger than MaxFileSize.
 func (c *Config) readFile(file string) ([]byte, error) {
 	info, err := fs.Stat(c.source.FS, file)
 	switch {
 	case err != nil:
-		return nil, causeOf(err)
+		return nil, wording.WithoutPath(err)
 	case !info.Mode().IsRegular():
 		return nil, errors.New("it is not a regular file")
 	case info.Size() > MaxFileSize:
@@ -192,7 +185,7 @@ func (c *Config) readFile(file string) ([]byte, error) {
 	data, err := fs.ReadFile(c.source.FS, file)
 	c.Spend(len(data) / bytesPerStep) // count the file against the work limit
 	text, _ := textfile.Read(data)
-	return textfile.FromWindows(text), causeOf(err)
+	return textfile.FromWindows(text), wording.WithoutPath(err)
 }
 
 // parseFile reads and parses a file. It records a read error at call, the position of the module call.

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"path/filepath"
+	"strings"
 
 	"nines/cmd/internal/words/lists"
 	"nines/model"
@@ -78,13 +80,30 @@ func Reason(err error, timeout string) string {
 	return err.Error()
 }
 
-// WithoutPath returns the cause of a file error, without the operation and the file name. It returns an error that
-// wraps no *fs.PathError unchanged.
+// WithoutPath returns the cause of a file error for use within a sentence. It lacks the operation, the file name, and
+// the period that Windows puts at the end. It returns nil for nil.
 func WithoutPath(err error) error {
 	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
-		return pathErr.Err
+		err = pathErr.Err
+	}
+	if err != nil && strings.HasSuffix(err.Error(), ".") {
+		return clause{err}
 	}
 	return err
+}
+
+// A clause is an error without the period at its end.
+type clause struct{ error }
+
+func (c clause) Error() string { return strings.TrimSuffix(c.error.Error(), ".") }
+func (c clause) Unwrap() error { return c.error }
+
+// LastName returns a path for the end of a sentence. A path such as "." gets a separator, to keep it from the period.
+func LastName(path string) string {
+	if strings.HasSuffix(path, ".") {
+		return path + string(filepath.Separator)
+	}
+	return path
 }
 
 // DidYouMean returns a hint that suggests the most similar name, or lists the names if none is similar. It returns ""
