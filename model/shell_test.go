@@ -2,6 +2,7 @@ package model_test
 
 import (
 	"os/exec"
+	"runtime"
 	"testing"
 
 	"nines/model"
@@ -9,8 +10,8 @@ import (
 
 // TestShellWord checks that a real shell reads each quoted word as one argument with the original text.
 func TestShellWord(t *testing.T) {
-	if _, err := exec.LookPath("sh"); err != nil {
-		t.Skip("there is no sh")
+	if _, err := exec.LookPath("sh"); err != nil || runtime.GOOS == "windows" {
+		t.Skip("needs a Unix shell")
 	}
 	words := []string{"", "shop", "region[1].shop", "a b", "it's", "$HOME", "`pwd`", `a\b`, "*", "~", "#1", "a;b", "a\nb"}
 	for _, word := range words {

@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -131,10 +132,18 @@ func (d Destination) checkPlace() error {
 	dir := filepath.Dir(d.File)
 	switch info, err := os.Stat(dir); {
 	case errors.Is(err, fs.ErrNotExist):
-		return exit.Usage("Create it with `mkdir -p "+summary.ShellFile(dir)+"`.",
+		return exit.Usage("Create it with `"+mkdirCommand(runtime.GOOS)+" "+summary.ShellFile(dir)+"`.",
 			"Cannot write %s: the folder %s does not exist.", d.File, dir)
 	case err == nil && !info.IsDir():
 		return exit.Usage(exit.NoHint, "Cannot write %s: %s is not a folder.", d.File, dir)
 	}
 	return cannotWrite("Choose another file with `--"+d.Flag+" FILE`.", d.File, disk.CheckWritable(d.File))
+}
+
+// mkdirCommand returns the command that creates a folder and its parents on an operating system.
+func mkdirCommand(goos string) string {
+	if goos == "windows" {
+		return "mkdir" // cmd.exe would take -p for another folder
+	}
+	return "mkdir -p"
 }

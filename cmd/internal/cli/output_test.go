@@ -4,6 +4,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"testing"
 )
 
@@ -23,6 +24,9 @@ func TestWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 	check("one")
+	if runtime.GOOS == "windows" {
+		t.Skip("the rest needs Unix permissions")
+	}
 	if err := os.Chmod(file, 0o640); err != nil {
 		t.Fatal(err)
 	}
@@ -50,5 +54,13 @@ func TestWrite(t *testing.T) {
 	}
 	if left, _ := filepath.Glob(filepath.Join(dir, ".nines-*")); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
+	}
+}
+
+func TestMkdirCommand(t *testing.T) {
+	for goos, want := range map[string]string{"windows": "mkdir", "darwin": "mkdir -p", "linux": "mkdir -p"} {
+		if got := mkdirCommand(goos); got != want {
+			t.Errorf("%s: got %s, want %s", goos, got, want)
+		}
 	}
 }

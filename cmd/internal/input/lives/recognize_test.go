@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/model"
 	"nines/model/history"
 )
 
@@ -78,10 +79,11 @@ func TestUnknownNamesAreNotOneColumn(t *testing.T) {
 }
 
 func TestUnplaced(t *testing.T) {
+	command := "`nines fit " + model.ShellWord("my t.csv")
 	for text, wanted := range map[string][]string{
 		"kilocycles,event|38,Failed": {
-			"cannot tell", "`nines fit 'my t.csv' --column start=NAME --column end=NAME`",
-			"`nines fit 'my t.csv' --column hours=NAME --column failed=NAME`", "`kilocycles` (100 %, `38`)",
+			"cannot tell", command + " --column start=NAME --column end=NAME`",
+			command + " --column hours=NAME --column failed=NAME`", "`kilocycles` (100 %, `38`)",
 		},
 		"min_date,max_date|2022-06-27,2022-11-05": {"--column installed=NAME --column removed=NAME --column failed=NAME`"},
 		"outage minutes,event|5,failure":          {"`outage minutes` suggests"},
