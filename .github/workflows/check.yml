@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [test, long, lint, race, api, release, reference]
+        step: [test, long, lint, cross, race, api, release, reference]
     steps:
       - uses: actions/checkout@v7
         with:

@@ -30,10 +30,22 @@ jobs:
       - run: .ci/run ${{ matrix.step }}
         env:
           LONG: all
-  # The README's first command, on the other systems for which releases are built.
-  example:
+  # The long tier with fused multiplications, which round as on arm64.
+  fused:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: go.mod
+      - run: .ci/run long reference
+        env:
+          GOAMD64: v3
+  # The README's two commands, on the other systems for which releases are built.
+  quick:
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 20
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
@@ -45,3 +57,4 @@ jobs:
           go-version-file: go.mod
       - run: go run ./cmd/nines eval examples/webshop.nines | grep AVAILABILITY
         shell: bash
+      - run: go test -timeout 40m ./...

@@ -29,6 +29,7 @@ func writeFiles(t *testing.T, files map[string]string) {
 // shell runs a script in which git needs no configuration.
 func shell(t *testing.T, script string) {
 	t.Helper()
+	skipUnlessUnix(t)
 	const git = `git() { command git -c user.name=n -c user.email=e -c protocol.file.allow=always "$@"; }; `
 	if output, err := exec.Command("sh", "-ec", git+script).CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v\n%s", script, err, output)

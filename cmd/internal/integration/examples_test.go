@@ -190,6 +190,7 @@ func play(t *testing.T, session []string) []string {
 // filtered returns what a shell command prints if text is its input.
 func filtered(t *testing.T, text, filter string) string {
 	t.Helper()
+	skipUnlessUnix(t)
 	c := exec.Command("sh", "-c", filter)
 	c.Stdin = strings.NewReader(text)
 	output, err := c.Output()
