@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	"nines/dsl"
 	"nines/dsl/internal/dsltest"
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/modeltest"
 	"nines/montecarlo"
 )
@@ -149,6 +151,14 @@ func TestMemberBelowThresholdGetsNoRequests(t *testing.T) {
 		// Two members below their threshold leave too few for the requests that they both fail.
 		{"service s { runs 2 of cell x 3 switch 1s }", 0.5 * 0.5},
 
+		// A capacity that is never reached changes nothing. One that is reached gets the load that has moved.
+		{`component disk { fails every 9d repair 9d }
+			service roomy { needs disk hits 50%  up at 90%  capacity 200 rps }
+			service s { runs roomy x 2 switch 1s  demand 100 rps }`, 0.25 * 0.5},
+		{`component disk { fails every 9d repair 9d }
+			service tight { needs disk hits 50%  up at 90%  capacity 60 rps }
+			service s { runs tight x 2 switch 1s  demand 100 rps }`, 0.25*0.5 + 0.5*0.4},
+
 		// The threshold of a member that serves all or nothing changes nothing.
 		{`service whole { needs db  up at 90% }
 			service other { needs valve }
@@ -156,6 +166,33 @@ func TestMemberBelowThresholdGetsNoRequests(t *testing.T) {
 	})
 	checkRoutes(t, components, model.WrongShare, []routeCase{{"service other { needs pod }" + both, 0.75 * 0.1}})
 	checkRoutes(t, components, model.Degraded, []routeCase{{"service other { optional ads }" + both, 0.1}})
+}
+
+// TestCutSetsPairFailoverWithItsOwnMember has three cut sets. Both databases are down, or one is down and its cell has not
+// failed over yet. A database is down a tenth of the time, and a failover is four times as fast as a repair.
+func TestCutSetsPairFailoverWithItsOwnMember(t *testing.T) {
+	sys := dsltest.Load(t, `component db { fails every 36h repair 4h }
+		service cell { needs db hits 30%  up at 90% }
+		service s { runs cell x 2 switch exponential(mean 1h) }`, dsl.Options{})
+	opts := analytic.ExplainOptions{Options: analytic.Options{Targets: []string{"s"}}, Cuts: 10}
+	outlines, err := analytic.Outline(t.Context(), sys, opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	explanations, _, err := analytic.Explain(t.Context(), sys, opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	outlined, cuts := outlines[0].Cuts.Listed, explanations[0].Cuts.Listed
+	if len(outlined) != 3 || len(cuts) != 3 {
+		t.Fatalf("want 3 cut sets, got %v in the outline and %v in the explanation", outlined, cuts)
+	}
+	slices.SortFunc(cuts, func(a, b model.Cut) int { return cmp.Compare(a.Probability, b.Probability) })
+	for i, want := range []float64{0.1 * 0.1, 0.1 / 5, 0.1 / 5} {
+		if math.Abs(cuts[i].Probability/want-1) > 1e-9 {
+			t.Errorf("the cut set %v should have the probability %g", cuts[i], want)
+		}
+	}
 }
 
 func TestBalancerIsDegradedWithAnyMember(t *testing.T) {

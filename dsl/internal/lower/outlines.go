@@ -9,8 +9,9 @@ import "nines/model"
 type outlineKind int
 
 const (
-	allOutages   outlineKind = iota // the node can answer no request
-	knownOutages                    // the same, but without failures that are not yet detected
+	allOutages     outlineKind = iota // the node can answer no request
+	knownOutages                      // the same, but without failures that are not yet detected
+	allButOverload                    // every request that the node would fail with an unlimited capacity
 )
 
 type outlineKey struct {
@@ -19,9 +20,9 @@ type outlineKey struct {
 }
 
 // outline returns a node that is down exactly while node has an outage of the given kind. Unlike node, it loses no
-// requests to random errors, bad deploys or partial outages.
+// requests to random errors, bad deploys or partial outages. Only allButOverload keeps the partial outages.
 func (l *loadBalancer) outline(node int, kind outlineKind) int {
-	if !l.hidesSome[node] && !l.sheds[node] {
+	if !l.sheds[node] && (!l.hidesSome[node] || kind == allButOverload) {
 		return node
 	}
 	key := outlineKey{node: node, kind: kind}
@@ -36,11 +37,12 @@ func (l *loadBalancer) outline(node int, kind outlineKind) int {
 		l.hidesSome[group] = l.hidesSome[node]
 		return l.outline(node, kind)
 	}
-	if n.Kind == model.Not || (isIndivisible && (kind == allOutages || n.Loads != nil)) {
+	if n.Kind == model.Not || (isIndivisible && (kind != knownOutages || n.Loads != nil)) {
 		return node
 	}
 	made := l.add(model.Node{}) // a placeholder, in case of a dependency cycle
 	l.outlines[key] = made
+	isPartial := n.Kind == model.Mix || n.Kind == model.Else || n.Kind == model.Cached
 	var gate model.Node
 	switch {
 	case isIndivisible:
@@ -54,11 +56,14 @@ func (l *loadBalancer) outline(node int, kind outlineKind) int {
 			gate.Kind = model.Service
 			gate.Name = n.Name
 		}
-	case n.Kind == model.Tolerant:
+	case n.Kind == model.Tolerant, kind == allButOverload && isPartial:
 		gate = n
 		gate.Children = l.outlineEach(n.Children, kind)
 	default: // K is 0 for a mix, a fallback and a cache, which answer some requests while any child does
 		gate = KOfN(max(n.K, 1), l.outlineEach(n.Children, kind))
+	}
+	if kind == allButOverload {
+		gate.UpAt = n.UpAt
 	}
 	gate.Pos = l.pos
 	l.graph.sys.Nodes[made] = gate
@@ -85,10 +90,13 @@ func (l *loadBalancer) addFailedOver(route, member int) int {
 		}
 		return node
 	}
-	answers := answered(member)
+	// The load on a member depends on the routes, so they must not depend on its capacity.
+	watched := l.outline(member, allButOverload)
+	l.graph.sys.Nodes[route].Children[0] = watched
+	answers := answered(watched)
 	fails := not(answers)
 	probe := l.graph.sys.Nodes[route]
-	probe.Children = []int{member, fails}
+	probe.Children = []int{watched, fails}
 	probeAnswers := answered(l.add(probe))
 	return not(l.add(KOfN(1, []int{both(probeAnswers, answers), both(not(probeAnswers), fails)})))
 }
