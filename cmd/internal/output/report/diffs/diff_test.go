@@ -2,6 +2,7 @@ package diffs
 
 import (
 	"math/big"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -82,7 +83,12 @@ func TestDiffGolden(t *testing.T) {
 		"diff.json": report.ToJSON(compared()),
 		"diff.md":   compared().Markdown(),
 	} {
-		t.Run(file, func(t *testing.T) { reporttest.Golden(t, "testdata/"+file, got) })
+		t.Run(file, func(t *testing.T) {
+			if runtime.GOOS == "windows" && strings.Contains(got, "Next: ") {
+				t.Skip("the suggested command has the quotes of a Unix shell")
+			}
+			reporttest.Golden(t, "testdata/"+file, got)
+		})
 	}
 }
 
