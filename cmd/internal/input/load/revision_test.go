@@ -78,7 +78,10 @@ func TestPathWithinAnyLetterCase(t *testing.T) {
 	if got, isInside := pathWithin(folder, filepath.Join(top, "REPO", "a.nines")); got != "a.nines" || !isInside {
 		t.Errorf("got %s and %v, want a.nines inside", got, isInside)
 	}
-	if got, isInside := pathWithin(folder, filepath.Join(top, "REPO2", "a.nines")); isInside {
-		t.Errorf("%s is inside", got)
+	acceptSpelling(t, "repo", filepath.Join(top, "link"))
+	for _, other := range []string{"REPO2", "link"} {
+		if _, isInside := pathWithin(folder, filepath.Join(top, other, "a.nines")); isInside {
+			t.Errorf("%s is taken for a spelling of repo", other)
+		}
 	}
 }
