@@ -73,6 +73,25 @@ func TestPausesForRepair(t *testing.T) {
 	}
 }
 
+// TestPausedTurns checks that a work part does not pause its own turn, and that a set may lack the listed parts.
+func TestPausedTurns(t *testing.T) {
+	c := randomFleet(rand.New(rand.NewPCG(1, 2)))
+	work := &Coupled{System: c.System}
+	for k, m := range c.System.Maintenances {
+		for position, workPart := range m.Slots {
+			if slices.Contains(c.plannedWork.pausedTurns[workPart], turn{maintenance: k, position: position}) {
+				t.Errorf("work part %d pauses its own turn", workPart)
+			}
+		}
+		work.Parts = append(work.Parts, m.Slots...)
+	}
+	slices.Sort(work.Parts)
+	work.buildIndexes(nil, nil)
+	if turns := slices.Concat(work.plannedWork.pausedTurns...); len(turns) > 0 {
+		t.Errorf("a set of only work parts has the paused turns %v", turns)
+	}
+}
+
 // TestCrewQueues moves random parts, and compares their positions with a plain list for each crew.
 func TestCrewQueues(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
