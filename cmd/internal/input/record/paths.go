@@ -1,7 +1,9 @@
 package record
 
 import (
+	"maps"
 	"path"
+	"slices"
 	"strings"
 
 	"nines/dsl"
@@ -14,14 +16,33 @@ func (r *Record) forSeparator(separator rune) *Record {
 		return r.withPaths(func(file string) string { return strings.ReplaceAll(file, "/", `\`) })
 	}
 	converted := r.withPaths(unixPath)
-	for file, text := range converted.Texts {
+	if !converted.hasUsedModels() || r.hasUsedModels() && !r.usesPathWithBackslash() {
+		return r // Any backslashes may be part of the names, as Unix allows.
+	}
+	maps.Copy(converted.Texts, r.Texts) // The model itself may write a path with backslashes.
+	return converted
+}
+
+// hasUsedModels reports whether r has each model that another one uses, under the path that Unix gives it.
+func (r *Record) hasUsedModels() bool {
+	for file, text := range r.Texts {
 		for _, used := range dsl.Parse(file, text).Uses() {
-			if _, found := converted.Texts[path.Join(path.Dir(file), used)]; !found {
-				return r // The backslashes are part of the names, as Unix allows.
+			if _, found := r.Texts[path.Join(path.Dir(file), used)]; !found {
+				return false
 			}
 		}
 	}
-	return converted
+	return true
+}
+
+// usesPathWithBackslash reports whether a file that the model refers to has a backslash in its path.
+func (r *Record) usesPathWithBackslash() bool {
+	for file := range r.Texts {
+		if strings.Contains(file, `\`) && !slices.Contains(r.Files, file) {
+			return true
+		}
+	}
+	return false
 }
 
 // unixPath returns a path of Windows with slashes. The two at the start of a UNC path become one, as path.Join has it.

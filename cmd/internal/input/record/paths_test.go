@@ -1,9 +1,8 @@
 package record
 
 import (
-	"maps"
+	"path"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +14,31 @@ func withModel(main, used string) *Record {
 	r.Files = []string{main}
 	r.Texts = map[string][]byte{main: []byte(`use "lib/db.nines" as lib`), used: {}}
 	return r
+}
+
+// hasModel reports whether r has the texts of withModel under the given paths.
+func hasModel(r *Record, main, used string) bool {
+	text, found := r.Texts[used]
+	return slices.Equal(r.Files, []string{main}) && len(r.Texts[main]) > 0 && found && len(text) == 0
+}
+
+// TestPathsOfSamples checks that Unix finds a file of samples, whichever system has written the backslashes.
+func TestPathsOfSamples(t *testing.T) {
+	for _, test := range []struct{ main, written, stored, wantMain string }{
+		{main: `m\a.nines`, written: `r.txt`, stored: `m\r.txt`, wantMain: `m/a.nines`},
+		{main: `a.nines`, written: `d/r.txt`, stored: `d\r.txt`, wantMain: `a.nines`},
+		{main: `a.nines`, written: `d\r.txt`, stored: `d\r.txt`, wantMain: `a.nines`},
+		{main: `m\a.nines`, written: `r.txt`, stored: `r.txt`, wantMain: `m\a.nines`},
+		{main: `.//a.nines`, written: `r.txt`, stored: `r.txt`, wantMain: `.//a.nines`},
+	} {
+		r := shard(1)
+		r.Files = []string{test.main}
+		r.Texts = map[string][]byte{test.main: []byte("# a model"), test.stored: {}}
+		r = r.forSeparator('/')
+		if !hasModel(r, test.wantMain, path.Join(path.Dir(test.wantMain), test.written)) {
+			t.Errorf("%+v: got %s in %s", test, r.Files, r.Texts)
+		}
+	}
 }
 
 func TestPathsOnEachSystem(t *testing.T) {
@@ -34,9 +58,8 @@ func TestPathsOnEachSystem(t *testing.T) {
 	} {
 		stored := withModel(strings.Fields(test.stored)[0], strings.Fields(test.stored)[1])
 		r := stored.forSeparator(test.separator)
-		got := slices.Sorted(maps.Keys(r.Texts))
-		if want := strings.Fields(test.want); !slices.Equal(got, want) || !slices.Equal(r.Files, want[:1]) {
-			t.Errorf("%s with %c: got %s in %s, want %s", test.stored, test.separator, r.Files, got, want)
+		if want := strings.Fields(test.want); !hasModel(r, want[0], want[1]) {
+			t.Errorf("%s with %c: got %s in %s, want %s", test.stored, test.separator, r.Files, r.Texts, want)
 		}
 		if difference := r.Difference(stored) + stored.Difference(r); difference != "" {
 			t.Errorf("%s with %c: %s", test.stored, test.separator, difference)
@@ -53,7 +76,7 @@ func TestPathsInFiles(t *testing.T) {
 	}
 	for _, r := range []*Record{own, withModel(`m\a.nines`, `m\lib\db.nines`)} {
 		writeFile(t, "1.part", r.Bytes())
-		if got, err := Read("1.part"); err != nil || !reflect.DeepEqual(got, own) {
+		if got, err := Read("1.part"); err != nil || !hasModel(got, own.Files[0], filepath.FromSlash("m/lib/db.nines")) {
 			t.Errorf("got %+v and %v, want %+v", got, err, own)
 		}
 	}
