@@ -58,7 +58,7 @@ func (r *reader) findCalls(ctx context.Context) (*survey, error) {
 	}
 	return nil, failure.Invalid(
 		"Check --from and --to. If you have only request counters, run `nines fit URL --error-ratio "+
-			model.ShellWord(exampleRatio)+"`.",
+			shellQuery(exampleRatio)+"`.",
 		"%s has no metrics of calls between services %s. nines reads the service graphs of OpenTelemetry and Tempo "+
 			"(traces_service_graph_request_total), and Istio's istio_requests_total.", r.client, r.period())
 }
@@ -113,7 +113,7 @@ func (r *reader) survey(ctx context.Context, metric traces.Metric) (*survey, err
 	s.hours = len(slices.DeleteFunc(perHour, func(calls float64) bool { return calls == 0 }))
 	for _, label := range clusterLabels {
 		if names := slices.Sorted(slices.Values(clusters[label])); len(names) > 1 && !strings.Contains(r.Select, "cluster") {
-			r.warn("To read one of them, add `--select "+model.ShellWord(labels{label: names[0]}.matchers())+"`.",
+			r.warn("To read one of them, add `--select "+shellQuery(labels{label: names[0]}.matchers())+"`.",
 				"The calls of %d clusters are added up: %s.", len(names), lists.Join(names, maxListed))
 			break
 		}
