@@ -274,8 +274,8 @@ func (r *pageReader) shell(at, command string) string {
 
 // copyExamples copies the folder of examples, without its pictures, into another folder.
 func copyExamples(t *testing.T, folder string) {
-	err := filepath.WalkDir(repo+"/examples", func(name string, d fs.DirEntry, err error) error {
-		copied := filepath.Join(folder, strings.TrimPrefix(name, repo))
+	err := fs.WalkDir(os.DirFS(repo), "examples", func(name string, d fs.DirEntry, err error) error {
+		copied := filepath.Join(folder, name)
 		switch {
 		case err != nil:
 			return err
@@ -284,7 +284,7 @@ func copyExamples(t *testing.T, folder string) {
 		case filepath.Base(filepath.Dir(name)) == "pictures":
 			return nil
 		}
-		return os.WriteFile(copied, []byte(read(t, name)), 0o666)
+		return os.WriteFile(copied, []byte(read(t, filepath.Join(repo, name))), 0o666)
 	})
 	if err != nil {
 		t.Fatal(err)

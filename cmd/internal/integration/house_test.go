@@ -20,15 +20,15 @@ import (
 func sources(t *testing.T) map[string]bool {
 	t.Helper()
 	files := map[string]bool{}
-	err := filepath.WalkDir(repo, func(name string, d fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(repo), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
-		if d.IsDir() && strings.HasPrefix(d.Name(), ".") && name != repo {
+		if d.IsDir() && strings.HasPrefix(d.Name(), ".") && name != "." {
 			return fs.SkipDir
 		}
 		if strings.HasSuffix(name, ".go") {
-			files[filepath.ToSlash(strings.TrimPrefix(name, repo+string(filepath.Separator)))] = true
+			files[name] = true
 		}
 		return nil
 	})
