@@ -8,8 +8,8 @@ import (
 // shellSpecial lists the characters that a shell may split a word at, expand or otherwise interpret.
 const shellSpecial = " \t\r\n\"'`$&|<>;()*?[]{}#~\\!"
 
-// windowsSpecial is shellSpecial for cmd.exe and PowerShell.
-const windowsSpecial = " \t\r\n\"'`$&|<>;()*?[]{}#!^,@"
+// windowsSpecial is shellSpecial for cmd.exe and PowerShell. PowerShell also takes a curly apostrophe for a quote.
+const windowsSpecial = " \t\r\n\"'`$&|<>;()*?[]{}#!^,@‘’‚‛"
 
 // ShellWord returns word in a form that a shell reads as one argument with exactly that text. It is for commands in
 // messages, and adds quotes only if the word is empty or has special characters. They are double quotes on Windows, and

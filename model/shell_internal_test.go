@@ -11,6 +11,7 @@ func TestWindowsWord(t *testing.T) {
 		`my models\shop.nines`:   `"my models\shop.nines"`,
 		`my models\`:             `"my models\\"`,
 		`it's`:                   `"it's"`,
+		`it’s`:                   `"it’s"`,
 		`zone[1]`:                `"zone[1]"`,
 		`pods=2,3`:               `"pods=2,3"`,
 		`@a`:                     `"@a"`,
