@@ -48,6 +48,31 @@ func TestAdvisedDomainsSuffice(t *testing.T) {
 	}
 }
 
+// The advice on a group's size must not lead to a warning that advises the opposite.
+func TestAdviceOnSizesSettles(t *testing.T) {
+	const parts = "component a { fails every 1y repair 1d loses data }\n"
+	for _, c := range []struct{ code, text, help, edited string }{
+		{
+			code: "W119", text: "store s { fragments 4 of a x 4 }",
+			help: "Add a member for parity.", edited: "store s { fragments 4 of a x 5 }",
+		},
+		{code: "W119", text: "quorum q { a x 2 }", help: "Add a replica.", edited: "quorum q { a x 3 }"},
+		{
+			code: "W116", text: "store s { a x 3 read 1 write 2 }",
+			help: "`read 2 write 2`", edited: "store s { a x 3 read 2 write 2 }",
+		},
+	} {
+		if d := firstWithCode(t, c.code, parts+c.text); d == nil || !strings.Contains(d.Help, c.help) {
+			t.Errorf("%s\ngot %+v, want the help %q", c.text, d, c.help)
+		}
+		for _, code := range []string{"W113", "W116", "W119"} {
+			if d := firstWithCode(t, code, parts+c.edited); d != nil {
+				t.Errorf("%s\ngot %+v", c.edited, d)
+			}
+		}
+	}
+}
+
 func TestMinorWarnings(t *testing.T) {
 	const parts = `param n = 1
 domain zone[2] { fails every 2y repair 3h }

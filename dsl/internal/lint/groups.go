@@ -88,6 +88,10 @@ func (ck *Checker) warnStore(s *model.Store, replaceable bool) {
 	case size == 1:
 		ck.ReportAt("W119", n.Pos, "No redundancy: store `%s` keeps only one copy of the data.", store.Name).
 			Help("Add copies, such as `disk x 3`.").Minor = ck.isSizedByParam(n)
+	case s.K == size:
+		ck.ReportAt("W119", n.Pos,
+			"No redundancy: `%s` needs %s fragments, so losing one is an outage.", store.Name, diag.AllOf(size)).
+			Help("Add a member for parity. If this is intended, add `# nines: ignore W119 REASON`.")
 	case n.K == size:
 		ck.ReportAt("W119", n.Pos,
 			"No redundancy: every %s of `%s` needs %s copies, so losing one is an outage.",
@@ -159,9 +163,13 @@ func (ck *Checker) warnGroup(n *model.Node, replaceable bool, home int) {
 		d.FirstOnly = true // drop later warnings of this kind
 		d.Minor = ck.isSizedByParam(n)
 	case k == size && n.Kind != model.Vote && n.Kind != model.BFT:
+		advice := "Add a replica or require fewer."
+		if n.Kind == model.Quorum && size == 2 { // one of two is no majority
+			advice = "Add a replica."
+		}
 		ck.ReportAt("W119", n.Pos,
 			"No redundancy: %s %s are required, so losing one is an outage.", diag.AllOf(size), ck.memberNoun(n)).
-			Help("Add a replica or require fewer. If this is intended, add `# nines: ignore W119 REASON`.")
+			Help("%s If this is intended, add `# nines: ignore W119 REASON`.", advice)
 	case k < size:
 		if n.Kind == model.Quorum && size%2 == 0 && k == parts.Majority(size) {
 			ck.warnEvenQuorum(n)

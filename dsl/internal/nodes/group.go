@@ -235,7 +235,7 @@ func (b *Builder) buildStore(sym *symbols.Symbol, s *syntax.Store) model.Node {
 			w := b.Report(StaleReadCode, s.Name.Span,
 				"A read can miss the latest write: `read %d` and `write %d` do not have to overlap among %d copies.",
 				read, write, size).
-				Help("Raise `read` or `write` until their sum is more than %d.", size)
+				Help("Their sum must be more than %d, as in `read %d write %[2]d`.", size, size/2+1)
 			if size == 2 { // quorums that overlap would need both copies
 				w.Help("For a mirror, or if you accept stale reads, add `# nines: ignore W116 REASON`.").Minor = true
 			}
