@@ -85,7 +85,8 @@ type Diagnostic struct {
 	Code     string `json:"code" schema:"code"`         // the stable identifier of the message, which nines explain-code describes
 	Summary  string `json:"summary"`                    // the problem, in words
 	Position
-	Help string `json:"help,omitempty"` // a suggested action, in words
+	Help  string `json:"help,omitempty"`  // a suggested action, in words
+	Minor bool   `json:"minor,omitempty"` // it is probably intended, so text shows it only with --all
 }
 
 // NewDiagnostic converts d to its JSON form, with the command-line hint for its code.
@@ -97,6 +98,7 @@ func NewDiagnostic(d model.Diagnostic) Diagnostic {
 		Summary:  d.Summary,
 		Position: Position(d.Pos),
 		Help:     d.Help,
+		Minor:    d.Minor,
 	}
 }
 
@@ -131,6 +133,7 @@ func (list *Diagnostics) UnmarshalJSON(text []byte) error {
 			Summary:  d.Summary,
 			Help:     d.Help,
 			Pos:      model.Pos(d.Position),
+			Minor:    d.Minor,
 		})
 	}
 	return nil

@@ -30,3 +30,14 @@ func TestNoteOnEstimateNeedsHeadlineOrVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestSavedNoteStaysMinor(t *testing.T) {
+	saved := ToJSON(Diagnostics{{Severity: model.Note, Code: "N304", Minor: true}, {Severity: model.Note, Code: "N305"}})
+	var r Report
+	if err := r.Diagnostics.UnmarshalJSON([]byte(saved)); err != nil {
+		t.Fatal(err)
+	}
+	if notes := r.NotesAbout(nil, nil); len(notes) != 1 || notes[0].Code != "N305" {
+		t.Errorf("got %v, want only N305", notes)
+	}
+}
