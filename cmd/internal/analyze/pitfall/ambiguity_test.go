@@ -1,9 +1,13 @@
 package pitfall
 
 import (
+	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"nines/dsl"
+	"nines/model"
 )
 
 // TestSharedComponentsExaminesOnlyWrittenGroups has routes that lead to each cell on several paths.
@@ -19,6 +23,40 @@ func TestSharedComponentsExaminesOnlyWrittenGroups(t *testing.T) {
 		}
 		if notes := SharedComponents(t.Context(), Subject{System: sys}); len(notes) != want {
 			t.Errorf("%s\ngot %+v, want %d notes", text, notes, want)
+		}
+	}
+}
+
+// TestNotesOnSharingByDefault checks that no default note advises undoing another, and that a note is not hidden if
+// its other reading may change a verdict.
+func TestNotesOnSharingByDefault(t *testing.T) {
+	const (
+		parts = "component pod { fails every 20d repair 2m }\ncomponent db { fails every 100d repair 1h }\n"
+		dns   = "external dns { availability 99.9999% repair 5m }\n"
+		site  = "service s { runs cell x 2 }\n"
+		login = parts + "service login { needs db }\nservice cell { runs pod x 2  needs login }\n" + site
+		cells = parts + dns + "service cell { runs pod x 2  needs db, dns }\n" + site
+	)
+	many := dns + site + "service cell { runs pod x 2  needs dns }\n" + parts
+	for i := range maxReadings + 1 {
+		many += fmt.Sprintf("component c%d { fails every 100d repair 1h }\n", i)
+		many = strings.Replace(many, "needs ", fmt.Sprintf("needs c%d, ", i), 1)
+	}
+	for _, c := range []struct {
+		code, text string
+		shown      bool
+	}{
+		{code: "N302", text: login, shown: true},
+		{code: "N304", text: login + "system shared = login"},
+		{code: "N304", text: login + "service admin { needs db }\nsystem other = admin", shown: true},
+		{code: "N302", text: cells + "slo s 99%"},
+		{code: "N302", text: cells + "require s.availability >= 99.9% in 30d with 95%", shown: true},
+		{code: "N302", text: cells + "require s recovers within 30m", shown: true},
+		{code: "N302", text: many, shown: true},
+	} {
+		_, list := messagesOf(t, c.text, false)
+		if slices.ContainsFunc(list, func(d model.Diagnostic) bool { return d.Code == c.code }) != c.shown {
+			t.Errorf("%s\ngot %v, want %s shown: %v", c.text, list, c.code, c.shown)
 		}
 	}
 }

@@ -307,21 +307,21 @@ func (c *misreadingCheck) fixedWindowNote() *model.Diagnostic {
 		Code: "N320",
 		Pos:  q.Pos,
 		Summary: plainTimeSentence(largest.clause(), "how often the SLO is met") +
-			fmt.Sprintf(" With fixed times, `%s` meets it in about %s of windows, not about %s.",
-				t.Name, metText(changed), metText(written)),
+			fmt.Sprintf(" With fixed times, `%s` meets it in %s to %s of windows.",
+				t.Name, metText(changed.High), metText(changed.Low)),
 		Help: largest.help(),
 	}
 }
 
 // metText formats the share of windows that meet an SLO as a percentage, given the share that misses it. It shows just
 // enough decimals for the first significant digit of the missed percentage, as in "99.7 %".
-func metText(missed model.Value) string {
+func metText(missed float64) string {
 	decimals := 0
-	if missed.Value > 0 {
-		exponent := math.Floor(math.Log10(100 * missed.Value)) // -1 for 0.3 %, which needs one decimal
+	if missed > 0 {
+		exponent := math.Floor(math.Log10(100 * missed)) // -1 for 0.3 %, which needs one decimal
 		decimals = max(0, -int(exponent))
 	}
-	return fmt.Sprintf("%.*f %%", decimals, 100*(1-missed.Value))
+	return fmt.Sprintf("%.*f %%", decimals, 100*(1-missed))
 }
 
 // missedWindows returns the simulated share of windows that miss the only requirement of sys. It reports false if the

@@ -44,7 +44,7 @@ func (f *finder) separateReleases() {
 		if _, isService := caller.(*syntax.Service); isService {
 			edits = append(edits, f.extend(caller, releases))
 		} else {
-			place = "a service that needs " + place
+			place = "a service that needs " + place + ", and use that service in its place"
 			wrapper := fmt.Sprintf("\nservice %s { needs %[1]s-itself %s }\n", name.Text, releases)
 			edits = append(edits, after(name, "-itself"), after(caller, wrapper))
 		}

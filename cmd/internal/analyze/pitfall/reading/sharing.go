@@ -115,6 +115,7 @@ func SharingNote(readings []Reading, effects []string) model.Diagnostic {
 		}
 	}
 	all := readings[0]
+	all.Note.Minor = !slices.ContainsFunc(readings, func(r Reading) bool { return !r.Note.Minor })
 	all.means("Each copy of `%s` has its own %s. %s", all.Copied.owner, lists.And(names), strings.Join(results, " ")).
 		help("%s", strings.Join(actions, " ")).
 		confirm("")
