@@ -17,6 +17,11 @@ func TestRollingRows(t *testing.T) {
 		"scrolling bug":         joined,
 		"fixed by rolling back": joined,
 		"non-rolling patch":     joined,
+		"rolling blackout":      joined,
+		"failed rolling update": joined,
+		"patch":                 joined,
+		"rolling":               apart,
+		"rolling-update 2.1":    apart,
 		"Rolling patch":         apart,
 		"patch (rolling)":       apart,
 	} {

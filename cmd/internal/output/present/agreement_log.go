@@ -115,7 +115,7 @@ func joinedRows(log *history.History) []string {
 	const listed = 10
 	return []string{"nines guesses that rows with the same date and length are one incident: " +
 		strings.Join(lists.Few(sets, listed), "; ") + ". " +
-		"If the components were down in turn, give these rows a time of day, or write `rolling` in their cause."}
+		"If the components were down in turn, give these rows a time of day, or write `rolling` as their cause."}
 }
 
 // listLines returns a text such as "lines 2 and 3".
