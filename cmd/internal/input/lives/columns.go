@@ -99,7 +99,7 @@ func isLife(words []string) bool {
 // isOutageLength reports whether a name such as "time to restore" gives the lengths of outages. "Hours between outages"
 // and "time to outage" do not.
 func isOutageLength(words []string) bool {
-	if isLife(words) || hasAny(words, "between", "before", "since", "without", "free", "uptime") {
+	if isLife(words) || hasAny(words, "between", "before", "after", "since", "without", "free", "uptime") {
 		return false
 	}
 	if hasAny(words, "until", "till") { // What follows is the end of the time.

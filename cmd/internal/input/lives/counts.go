@@ -15,7 +15,7 @@ import (
 // This file finds out how many units each row has, and warns if a count may have been dropped or multiplied.
 
 // dropDoubtfulCount leaves out a count with one of the looseCountNames, and warns, if each row names a unit, if some cell
-// is no positive whole number, or if it counts events in rows that are otherwise the same.
+// is no positive whole number, or if it counts events in rows that are otherwise the same, or that a spare column may name.
 func (t *Table) dropDoubtfulCount() {
 	c := t.columns["count"]
 	isLoose := func(name string) bool { return strings.ReplaceAll(name, " ", "") == strings.Join(c.words, "") }
@@ -27,7 +27,7 @@ func (t *Table) dropDoubtfulCount() {
 		return n == 0 || n > 1 && t.columns["id"] != nil
 	}
 	countsEvents := hasAny(c.words, "event", "events") && slices.ContainsFunc(c.values, isSeveral)
-	if slices.ContainsFunc(c.values, isDoubtful) || countsEvents && t.repeatsRowsApartFrom(c) {
+	if slices.ContainsFunc(c.values, isDoubtful) || countsEvents && (t.spares != nil || t.repeatsRowsApartFrom(c)) {
 		delete(t.columns, "count")
 		t.warnOfDropped(c.index)
 	}

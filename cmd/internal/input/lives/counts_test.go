@@ -26,6 +26,7 @@ func TestCounts(t *testing.T) {
 		{text: "id,hours,state,counts|a,5,F,2|b,9,S,30", columns: map[string]string{"count": "counts"}, units: 32},
 		{text: "hours,state,event count|5,F,2|9,S,0", units: 2, warning: dropped},
 		{text: "hours,state,event count|5,F,2|9,S,4|9,S,7", units: 3, warning: dropped},
+		{text: "pump,hours,state,event count|P1,5,F,2|P2,9,S,4", units: 2, warning: dropped},
 		{text: "hours,state,event count|5,F,1|9,S,1|9,S,1", units: 3},
 		{text: "model,hours,state,event count|a,9,F,2|a,9,S,4|b,9,S,7", units: 6},
 		{text: "hours,state,counts|5,F,2|9,S,4|9,S,7", units: 13},

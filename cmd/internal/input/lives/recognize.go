@@ -47,7 +47,7 @@ func (t *Table) Resembles() bool {
 
 // outageSign returns the quoted name of a column which suggests that the times are the lengths of outages, or "".
 //
-// A name such as `service` is only a weak sign. It counts if the times could be those of anything, and no unit still runs.
+// A name such as `service` is only a weak sign. It counts beside minutes or `first seen`, if no unit still runs.
 func (t *Table) outageSign() string {
 	age, installed := t.columns["age"], t.columns["installed"]
 	var isVague bool
@@ -61,8 +61,9 @@ func (t *Table) outageSign() string {
 	case isOutageLength(age.words):
 		return age.name
 	default:
-		size := unitIn(age.words).size
-		isVague = hasAny(age.words, "duration") || 0 < size && size < unitNamed("h").size
+		ofCell := history.UnitLength(strings.TrimLeft(t.samples[age.index], "0123456789. "))
+		size := cmp.Or(unitIn(age.words).size, ofCell.Seconds())
+		isVague = 0 < size && size < unitNamed("h").size
 	}
 	i := slices.IndexFunc(t.header, isAboutIncidents)
 	if i < 0 || !isVague || t.hasSurvivors() {
@@ -151,7 +152,7 @@ func (t *Table) HasLifeStates() bool {
 // only two of its codes.
 func (t *Table) hasOtherReasons() bool {
 	for word := range t.stateWords() {
-		if word != "" && stateNamed[word] == unknown && isReason(t.columns["status"]) {
+		if word != "" && stateNamed[word] == unknown && slices.Equal(t.columns["status"].words, []string{"reason"}) {
 			return true
 		}
 	}

@@ -92,21 +92,21 @@ func (t *Table) readStates() tally {
 }
 
 // refusesIntervals reports an error and returns true if a column of states, which may be nil, has one of the
-// intervalWords. Beside another such column, a `reason` is free text.
+// intervalWords. Beside another such column, a `status` is free text, unless its name or its cell speaks of censoring.
 func (t *Table) refusesIntervals(c *column) bool {
-	if c == nil || isReason(c) && !t.isChosen(c) && cmp.Or(t.columns["failed"], t.columns["running"]) != nil {
+	if c == nil {
 		return false
 	}
+	isSecond := c.role == "status" && !t.isChosen(c) && cmp.Or(t.columns["failed"], t.columns["running"]) != nil
 	for _, v := range c.values {
-		if slices.Contains(intervalWords, wordOf(v.Text)) {
+		word := wordOf(v.Text)
+		if slices.Contains(intervalWords, word) && (!isSecond || strings.Contains(wordOf(c.name)+word, "censor")) {
 			t.refuseInterval(v.At, quote(v.Text)+" under "+c.name, "write `failed` or `running` in each row")
 			return true
 		}
 	}
 	return false
 }
-
-func isReason(c *column) bool { return slices.Equal(c.words, []string{"reason"}) }
 
 // statesFrom interprets the best of the columns that can give states. Any of them may be nil.
 func (t *Table) statesFrom(failures, survivors, status *column) tally {
