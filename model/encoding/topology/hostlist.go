@@ -132,7 +132,8 @@ func (l addressList) markBrokerLists(words []string, value string) {
 	}
 }
 
-// markPlainLists sets the HostList of the addresses in l that are listed in a text without URLs.
+// markPlainLists sets the HostList of the addresses in l that are listed in a text without URLs. The hosts of
+// databases must be numbered alike or follow libpq's "host=", because "orders-db,users-db" may be two databases.
 func (l addressList) markPlainLists(words []string, text string) {
 	for _, m := range plainList().FindAllStringSubmatch(text, maxHosts) {
 		key, items := slices.Concat(words, Words(m[1])), m[2]
@@ -143,7 +144,11 @@ func (l addressList) markPlainLists(words []string, text string) {
 		for item := range strings.SplitSeq(items, ",") {
 			members.addItem(key, strings.Trim(item, " \t\r\n\"'"))
 		}
-		l.markMembers(key, members)
+		isUnlike := func(a Address) bool { return !slices.Equal(Words(a.Host), Words(members[0].Host)) }
+		store := storeOfAll(key, members)
+		if store == Kafka || store == "NATS" || m[1] == "host" || !slices.ContainsFunc(members, isUnlike) {
+			l.markMembers(key, members)
+		}
 	}
 }
 
