@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -75,7 +76,7 @@ func (p *Program) showsProgress() bool {
 // An earlyAnswer holds what is known about one model while a command still works on the rest of its output.
 type earlyAnswer struct {
 	headline atomic.Pointer[string] // an estimate, such as "shop ≈ 99.90 %"
-	value    atomic.Pointer[string] // of the first requirement with the worst verdict; shown if there is no estimate
+	value    atomic.Pointer[string] // of the first requirement with the worst verdict; it replaces the estimate
 	verdicts atomic.Pointer[string] // such as "✗ 1 of 3 missed"
 }
 
@@ -101,10 +102,7 @@ func (p *Program) ShowEarlyAnswer(a *analyze.Analyzer) (stop func()) {
 
 // before returns the known parts of the answer, followed by text.
 func (early *earlyAnswer) before(text string) string {
-	value := early.headline.Load()
-	if value == nil || *value == "" {
-		value = early.value.Load()
-	}
+	value := cmp.Or(early.value.Load(), early.headline.Load())
 	var parts []string
 	for _, part := range []*string{value, early.verdicts.Load()} {
 		if part != nil && *part != "" {

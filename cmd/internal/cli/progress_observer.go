@@ -47,12 +47,14 @@ func (o progressObserver) Decided(sys *model.System, verdicts []model.Verdict) {
 	}
 }
 
-// valueOf returns the value that a verdict rests on, as in "shop 99.90 %" or "shop time to failure 12 d".
+// valueOf returns the value that a verdict rests on, as in "shop 99.90 %" or "shop mttf 12 d".
 func valueOf(sys *model.System, v *model.Verdict) string {
 	w := verdict.NewWriter(v, sys)
 	measured, _ := w.Measured()
-	if m := v.Value.Measure; m != model.Availability {
-		measured = m.Called() + " " + measured
+	m, q := v.Value.Measure, v.Requirement
+	explainsItself := m == model.Availability || m == model.Met || q.Within > 0 || q.IsAboutLoss()
+	if !explainsItself {
+		measured = string(m) + " " + measured // the name in a sentence may have another period than the requirement
 	}
 	return w.Service.Name + " " + measured
 }

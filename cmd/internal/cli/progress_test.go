@@ -202,25 +202,27 @@ require api.availability >= 99.9%`
 	}
 }
 
-// TestValueInProgress checks that the line names a measure other than the availability, and prefers the estimate of the
-// headline.
+// TestValueInProgress checks that the value beside the verdicts is that of the requirement, with its own period,
+// even if there is an estimate of another service.
 func TestValueInProgress(t *testing.T) {
-	const text = "service api { fails every 10d repair 1h }\nrequire api.mttf >= 1d"
-	for headline, want := range map[string]string{
-		"":           "api time to failure 10 d · ✓ 1 of 1 met · working",
-		"api 99.6 %": "api 99.6 % · ✓ 1 of 1 met · working",
+	const text = "service api { fails every 99h repair 1h }\nrequire "
+	for requirement, value := range map[string]string{
+		"api.availability >= 99.9%": "api 99.00 %",
+		"api.outages <= 1/y":        "api outages 87.6 per year",
+		"api.downtime <= 1m/d":      "api downtime 14.4 min per day",
+		"api recovers within 1h":    "api 63.2 % of outages in time",
 	} {
-		p := NewProgram(strings.NewReader(text), io.Discard, io.Discard)
+		p := NewProgram(strings.NewReader(text+requirement), io.Discard, io.Discard)
 		a, err := p.Load([]string{Stdio}, &ModelFlags{})
 		if err != nil {
 			t.Fatal(err)
 		}
 		p.early.Store(new(earlyAnswer))
+		p.early.Load().headline.Store(new("shop 99.6 %"))
 		if _, err := a.Check(t.Context(), analyze.CheckOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		p.early.Load().headline.Store(&headline)
-		if got := p.early.Load().before("working"); got != want {
+		if got, want := p.early.Load().before("working"), value+" · ✗ 1 of 1 missed · working"; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
