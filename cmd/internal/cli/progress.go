@@ -100,14 +100,18 @@ func (p *Program) ShowEarlyAnswer(a *analyze.Analyzer) (stop func()) {
 	}
 }
 
-// before returns the known parts of the answer, followed by text.
-func (early *earlyAnswer) before(text string) string {
+// before returns the known parts of the answer, followed by text. It leaves the value out if the answer is wider than
+// room, because a part of a value would mislead.
+func (early *earlyAnswer) before(text string, room int) string {
 	value := cmp.Or(early.value.Load(), early.headline.Load())
 	var parts []string
 	for _, part := range []*string{value, early.verdicts.Load()} {
 		if part != nil && *part != "" {
 			parts = append(parts, *part)
 		}
+	}
+	if value != nil && *value != "" && ansi.StringWidth(strings.Join(parts, " · ")) > room {
+		parts = parts[1:]
 	}
 	return strings.Join(append(parts, text), " · ")
 }
@@ -134,17 +138,18 @@ func (line *progress) isOpen() bool {
 // showStoppable is like show, and adds the early answer. It also adds how to stop the work if the terminal has room.
 // If the line is too long, it shortens the activity and then the early answer, so that the state of the work stays whole.
 func (line *progress) showStoppable(activity, state string) {
-	text := activity
-	if line.early != nil {
-		if early := line.early.Load(); early != nil {
-			text = early.before(text)
-		}
-	}
 	ellipsis := "…"
 	if activity == "" {
 		ellipsis += " " // Only the state of an activity starts with a separator.
 	}
-	text = ansi.Truncate(text, max(0, line.columns-1-ansi.StringWidth(state)), ellipsis) + state
+	room := max(0, line.columns-1-ansi.StringWidth(state))
+	text := activity
+	if line.early != nil {
+		if early := line.early.Load(); early != nil {
+			text = early.before(text, room-ansi.StringWidth(ellipsis))
+		}
+	}
+	text = ansi.Truncate(text, room, ellipsis) + state
 	if withHint := text + " (Ctrl-C to stop)"; ansi.StringWidth(withHint) < line.columns {
 		text = withHint
 	}

@@ -5,6 +5,8 @@ import (
 	"math"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/verdict"
@@ -38,13 +40,15 @@ func (o progressObserver) Decided(sys *model.System, verdicts []model.Verdict) {
 		tally.Add(row)
 	}
 	text := layout.StatusSymbol(tally.Status()) + " " + tally.String()
-	early.verdicts.Store(&text)
+	value := "" // The estimate of the headline must not pass for the reason of a verdict that has no value.
 	for i := range verdicts {
 		if v := &verdicts[i]; v.Status == tally.Status() && v.Value != nil {
-			early.value.Store(new(valueOf(sys, v)))
+			value = valueOf(sys, v)
 			break
 		}
 	}
+	early.value.Store(&value)
+	early.verdicts.Store(&text)
 }
 
 // valueOf returns the value that a verdict rests on, as in "shop 99.90 %" or "shop mttf 12 d".
@@ -52,11 +56,24 @@ func valueOf(sys *model.System, v *model.Verdict) string {
 	w := verdict.NewWriter(v, sys)
 	measured, _ := w.Measured()
 	m, q := v.Value.Measure, v.Requirement
-	explainsItself := m == model.Availability || m == model.Met || q.Within > 0 || q.IsAboutLoss()
+	explainsItself := m == model.Availability || m == model.Nines || m == model.Met || q.Within > 0 || q.IsAboutLoss()
 	if !explainsItself {
-		measured = string(m) + " " + measured // the name in a sentence may have another period than the requirement
+		name := string(m) // the name in a sentence may have another period than the requirement
+		if v.Value.At > 0 {
+			name += "(" + quantity.Literal(v.Value.At) + ")"
+		}
+		measured = name + " " + measured
 	}
-	return w.Service.Name + " " + measured
+	return shortName(w.Service.Name) + " " + measured
+}
+
+// shortName cuts a long name so that it leaves room for the verdicts. It keeps the end, such as ".read" or "over 5m".
+func shortName(name string) string {
+	const widest = 20
+	if excess := ansi.StringWidth(name) - widest; excess > 0 {
+		return ansi.TruncateLeft(name, excess+1, "…")
+	}
+	return name
 }
 
 // Tried shows how many combinations of changes the search for a plan has tried, and how much work may be left.
@@ -67,7 +84,7 @@ func (o progressObserver) Tried(combinations int, used float64) {
 
 // RatedFixes shows how many of the fixes for a service or system have been evaluated, as in "3 of 8 fixes for shop".
 func (o progressObserver) RatedFixes(target string, done, all int) {
-	o.p.ShowCount(fmt.Sprintf("%d of %d fixes for %s", done, all, target))
+	o.p.ShowCount(fmt.Sprintf("%d of %d fixes for %s", done, all, shortName(target)))
 }
 
 // BeginSimulation returns the callback that shows the progress of a simulation on the terminal. The simulation stops

@@ -207,10 +207,12 @@ require api.availability >= 99.9%`
 func TestValueInProgress(t *testing.T) {
 	const text = "service api { fails every 99h repair 1h }\nrequire "
 	for requirement, value := range map[string]string{
-		"api.availability >= 99.9%": "api 99.00 %",
-		"api.outages <= 1/y":        "api outages 87.6 per year",
-		"api.downtime <= 1m/d":      "api downtime 14.4 min per day",
-		"api recovers within 1h":    "api 63.2 % of outages in time",
+		"api.availability >= 99.9%":   "api 99.00 %",
+		"api.nines >= 3":              "api 2.00 nines",
+		"api.reliability(99h) >= 90%": "api reliability(99h) 36.8 %",
+		"api.outages <= 1/y":          "api outages 87.6 per year",
+		"api.downtime <= 1m/d":        "api downtime 14.4 min per day",
+		"api recovers within 1h":      "api 63.2 % of outages in time",
 	} {
 		p := NewProgram(strings.NewReader(text+requirement), io.Discard, io.Discard)
 		a, err := p.Load([]string{Stdio}, &ModelFlags{})
@@ -222,13 +224,43 @@ func TestValueInProgress(t *testing.T) {
 		if _, err := a.Check(t.Context(), analyze.CheckOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		if got, want := p.early.Load().before("working"), value+" · ✗ 1 of 1 missed · working"; got != want {
+		if got, want := p.early.Load().before("working", 80), value+" · ✗ 1 of 1 missed · working"; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
 
-// TestProgressKeepsState checks that a line that is too long keeps its start, and all that it says about the work left.
+// TestVerdictsStayWhole checks that neither a long name nor a long value cuts off the verdicts, and that a verdict
+// without a value gets no other value.
+func TestVerdictsStayWhole(t *testing.T) {
+	const name = "payments-authorization-gateway-eu-west"
+	const text = "component db { fails every 99h repair 1h }\nservice " + name + " { needs db }\nrequire " + name
+	for requirement, want := range map[string]string{
+		".availability >= 99.9%":  "…ion-gateway-eu-west 99.00 % · ✗ 1 of 1 missed",
+		".downtime <= 1m/d":       "✗ 1 of 1 missed",
+		" survives any component": "✗ 1 of 1 missed",
+	} {
+		p := NewProgram(strings.NewReader(text+requirement), io.Discard, io.Discard)
+		a, err := p.Load([]string{Stdio}, &ModelFlags{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.early.Store(new(earlyAnswer))
+		p.early.Load().headline.Store(new("shop 99.6 %"))
+		if _, err := a.Check(t.Context(), analyze.CheckOptions{}); err != nil {
+			t.Fatal(err)
+		}
+		var out strings.Builder
+		line := &progress{w: &out, columns: 80, early: &p.early}
+		line.showStoppable("checking", ": 1 of 2 done, 1 s elapsed")
+		if got := out.String(); !strings.HasPrefix(got, toLineStart+want) {
+			t.Errorf("got %q, want it to start with %q", got, want)
+		}
+	}
+}
+
+// TestProgressKeepsState checks that a line that is too long keeps all that it says about the work left, and starts
+// with the whole value or with the verdicts.
 func TestProgressKeepsState(t *testing.T) {
 	p := new(Program)
 	p.early.Store(new(earlyAnswer))
@@ -243,7 +275,11 @@ func TestProgressKeepsState(t *testing.T) {
 			line := &progress{w: &out, columns: columns, early: &p.early}
 			line.showStoppable(activity, state)
 			got := out.String()
-			if !strings.HasPrefix(got, toLineStart+"checkout") || !strings.Contains(got, state) || ansi.StringWidth(got) >= columns {
+			start := "✗ 1 of 3"
+			if columns > ansi.StringWidth("checkout ≈ 99.90 % · ✗ 1 of 3 missed… "+state) || strings.Contains(got, "checkout") {
+				start = "checkout ≈ 99.90 % · ✗ 1 of 3 missed"
+			}
+			if !strings.HasPrefix(got, toLineStart+start) || !strings.Contains(got, state) || ansi.StringWidth(got) >= columns {
 				t.Errorf("%d columns: got %q", columns, got)
 			}
 		}
