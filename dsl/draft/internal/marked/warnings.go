@@ -16,8 +16,9 @@ import (
 
 // The codes of the warnings that an update may suppress.
 const (
-	SharedZone  = "W103"
-	SmallQuorum = "W113"
+	SharedZone     = "W103"
+	SharedFallback = "W108"
+	SmallQuorum    = "W113"
 
 	// NoRedundancy shows for a group with one member only after it is suppressed for the groups before it.
 	NoRedundancy = "W119"

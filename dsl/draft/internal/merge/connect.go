@@ -29,6 +29,38 @@ func (u *update) writableCalls(name string, domain *marked.Block, calls []*topol
 	})
 }
 
+// addAlternatives handles the new calls of s that can take the place of older ones, as a further server of an upstream
+// can. It returns the other calls. b declares s.
+func (u *update) addAlternatives(b *marked.Block, s *topology.Service, calls []*topology.Call) (others []*topology.Call) {
+	older := map[string][]string{} // the callees, by group
+	for _, c := range u.drafter.DeclaredCalls(s) {
+		if c.Group != "" && !slices.Contains(calls, c) {
+			older[c.Group] = append(older[c.Group], u.drafter.NameOf(c.To))
+		}
+	}
+	var items []*syntax.Need
+	for _, needs := range u.doc.NeedsOf(b.Name) {
+		items = append(items, needs.Items...)
+	}
+	for _, c := range calls {
+		imported, to := strings.Join(older[c.Group], " else "), u.drafter.NameOf(c.To)
+		i := slices.IndexFunc(items, func(n *syntax.Need) bool { return u.doc.CodeOf(n) == imported })
+		switch {
+		case imported == "":
+			others = append(others, c)
+		case i < 0:
+			u.doc.Report("%s can now call %s in place of %s. Add `else %s` to that dependency by hand.",
+				b.Name, to, older[c.Group][0], to)
+		default:
+			u.addedCall = true
+			removeNotModeled(u.doc, b, c.To)
+			u.doc.Insert(items[i].EndPos.Offset, " else "+to)
+			u.doc.Report("Added `else %s` to `needs %s` in %s.", to, imported, b.Name)
+		}
+	}
+	return others
+}
+
 // addCalls gives the service b a dependency for each of calls. It extends an existing `needs` list where it can. It
 // also removes the [not-modeled] comments about the callees from b.
 func (u *update) addCalls(b *marked.Block, calls []*topology.Call) {
@@ -42,13 +74,17 @@ func (u *update) addCalls(b *marked.Block, calls []*topology.Call) {
 	mixed, _ := generate.SplitMix(calls)
 	for _, c := range calls {
 		removeNotModeled(u.doc, b, c.To)
-		if slices.Contains(mixed, c) {
+		switch {
+		case slices.Contains(mixed, c):
 			u.doc.Report("Added %s to the `mix` of %s.", u.drafter.NameOf(c.To), b.Name)
-		} else {
+		case c.Group != "":
+			u.doc.Report("Added %s to the alternatives of %s.", u.drafter.NameOf(c.To), b.Name)
+		default:
 			u.doc.Report("Added `%s` to %s.", generate.DependencyText(u.drafter.NameOf(c.To), generate.StrengthOf(c)), b.Name)
 		}
-		// A call that needs its own keyword or its own comment cannot join the list.
-		if list != nil && generate.CallKeyword(c) == "needs" && generate.CallComment(c) == "" && !u.drafter.Topology.Monitored {
+		// A call that has alternatives, or needs its own keyword or comment, cannot join the list.
+		isPlain := c.Group == "" && generate.CallKeyword(c) == "needs" && generate.CallComment(c) == ""
+		if list != nil && isPlain && !u.drafter.Topology.Monitored {
 			extension += ", " + u.drafter.NameOf(c.To)
 		} else {
 			separate = append(separate, c)

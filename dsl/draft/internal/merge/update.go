@@ -245,7 +245,7 @@ func (u *update) updateService(s *topology.Service) {
 	}
 	u.updateInstances(b, was, s)
 	if b != nil && b.Keyword == "service" {
-		u.addCalls(b, u.writableCalls(name, b.Parent, calls))
+		u.addCalls(b, u.addAlternatives(b, s, u.writableCalls(name, b.Parent, calls)))
 		return
 	}
 	for _, c := range calls {

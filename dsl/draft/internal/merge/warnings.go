@@ -13,18 +13,18 @@ import (
 var inOneZone = regexp.MustCompile(`zone\[1\]| in zone\[`)
 
 // withSuppressions returns the updated text with the comments of a first import about replicas that share a zone, and
-// about a partition that needs few or all replicas. A warning stays if the model showed it before the update.
+// about the expectedWarnings. A warning stays if the model showed it before the update.
 func (u *update) withSuppressions(updated []byte) []byte {
 	hasZone := inOneZone.Match(u.doc.Text) || inOneZone.Match(updated)
 	sharesZones := hasZone && u.drafter.Topology.Platform == topology.Kubernetes && !u.drafter.EarlierRules
-	ofPartitions := u.partitionWarnings()
-	if !sharesZones && len(ofPartitions) == 0 {
+	expected := u.expectedWarnings()
+	if !sharesZones && len(expected) == 0 {
 		return updated
 	}
 	next := marked.Read(updated)
 	isExpected := func(line int, code string) bool {
 		return code == marked.SharedZone && sharesZones ||
-			slices.Contains(ofPartitions[next.SuppressionAt(line, code).Declaration], code)
+			slices.Contains(expected[next.SuppressionAt(line, code).Declaration], code)
 	}
 	starts := map[string]string{ // by the code of a warning: how its generated comment goes on
 		marked.SharedZone:   "One failure of `",
@@ -59,15 +59,18 @@ func (u *update) withSuppressions(updated []byte) []byte {
 	}
 }
 
-// partitionWarnings returns, by declaration, the codes of the warnings that come from modeling a Kafka cluster as one
-// partition. With too few brokers for a quorum, a loss of redundancy has another cause.
-func (u *update) partitionWarnings() map[string][]string {
+// expectedWarnings returns, by declaration, the codes of the warnings that come from alternatives on one machine, or from
+// modeling a Kafka cluster as one partition. With too few brokers for a quorum, a loss of redundancy has another cause.
+func (u *update) expectedWarnings() map[string][]string {
 	codes := map[string][]string{}
 	for _, s := range u.drafter.Topology.Services {
+		name := u.drafter.NameOf(s.Name)
+		if slices.ContainsFunc(s.Calls, func(c topology.Call) bool { return c.Group != "" }) {
+			codes[name] = []string{marked.SharedFallback}
+		}
 		if s.Agreement != topology.InSync {
 			continue
 		}
-		name := u.drafter.NameOf(s.Name)
 		codes[name] = []string{marked.SmallQuorum}
 		if was := u.doc.Record.Services[name]; s.Partition != nil || was != nil && was.Instances == 1 {
 			codes[name] = append(codes[name], marked.NoRedundancy)
