@@ -9,7 +9,7 @@ import (
 const headBytes = 1 << 16
 
 // HasTrueHeader is like HasHeader, but is false if the row that has the names is data, as "2900,failed,end of life" is.
-// Such a row has a number or a date, and lies below one without them that names a column and has as many values or more.
+// Such a row has a number or a date, and lies below one without them that names several columns and is at least as wide.
 func HasTrueHeader(text []byte, columns []Column) bool {
 	t := &table{text: text[:min(len(text), headBytes)]}
 	comma, titleRows, found := t.detectLayout(columns)
@@ -20,7 +20,7 @@ func HasTrueHeader(text []byte, columns []Column) bool {
 	widest := 0 // the most values in an earlier row that could be a header
 	for range titleRows {
 		cells, _ := in.Read() // a title need not be valid CSV
-		if named, _ := findColumns(columns, cells); len(named) > 0 && !slices.ContainsFunc(cells, beginsWithDigit) {
+		if named, _ := findColumns(columns, cells); len(named) > 1 && !slices.ContainsFunc(cells, beginsWithDigit) {
 			widest = max(widest, countValues(cells))
 		}
 	}
