@@ -3,10 +3,11 @@ package record
 import (
 	"maps"
 	"path"
-	"slices"
 	"strings"
 
+	"nines/cmd/internal/words/written"
 	"nines/dsl"
+	"nines/dsl/syntax"
 )
 
 // forSeparator returns r with the paths of a system that has the given separator. A file stores slashes, but releases
@@ -16,33 +17,34 @@ func (r *Record) forSeparator(separator rune) *Record {
 		return r.withPaths(func(file string) string { return strings.ReplaceAll(file, "/", `\`) })
 	}
 	converted := r.withPaths(unixPath)
-	if !converted.hasUsedModels() || r.hasUsedModels() && !r.usesPathWithBackslash() {
-		return r // Any backslashes may be part of the names, as Unix allows.
-	}
 	maps.Copy(converted.Texts, r.Texts) // The model itself may write a path with backslashes.
-	return converted
-}
-
-// hasUsedModels reports whether r has each model that another one uses, under the path that Unix gives it.
-func (r *Record) hasUsedModels() bool {
+	foundAsIs, foundConverted := 0, 0
 	for file, text := range r.Texts {
-		for _, used := range dsl.Parse(file, text).Uses() {
-			if _, found := r.Texts[path.Join(path.Dir(file), used)]; !found {
-				return false
+		for _, name := range namedFiles(file, text) {
+			if _, found := r.Texts[path.Join(path.Dir(file), name)]; found {
+				foundAsIs++
+			}
+			if _, found := converted.Texts[path.Join(path.Dir(unixPath(file)), name)]; found {
+				foundConverted++
 			}
 		}
 	}
-	return true
+	if foundConverted > foundAsIs {
+		return converted
+	}
+	return r // Any backslashes may be part of the names, as Unix allows.
 }
 
-// usesPathWithBackslash reports whether a file that the model refers to has a backslash in its path.
-func (r *Record) usesPathWithBackslash() bool {
-	for file := range r.Texts {
-		if strings.Contains(file, `\`) && !slices.Contains(r.Files, file) {
-			return true
+// namedFiles returns the paths of the models and samples that a model refers to, as written.
+func namedFiles(file string, text []byte) []string {
+	source := dsl.Parse(file, text)
+	names := source.Uses()
+	for _, arg := range written.All[*syntax.Arg](source.Statements(file)...) {
+		if arg.File != nil {
+			names = append(names, arg.File.Value())
 		}
 	}
-	return false
+	return names
 }
 
 // unixPath returns a path of Windows with slashes. The two at the start of a UNC path become one, as path.Join has it.

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"fmt"
 	"path"
 	"path/filepath"
 	"slices"
@@ -29,11 +30,13 @@ func TestPathsOfSamples(t *testing.T) {
 		{main: `a.nines`, written: `d/r.txt`, stored: `d\r.txt`, wantMain: `a.nines`},
 		{main: `a.nines`, written: `d\r.txt`, stored: `d\r.txt`, wantMain: `a.nines`},
 		{main: `m\a.nines`, written: `r.txt`, stored: `r.txt`, wantMain: `m\a.nines`},
+		{main: `m\a.nines`, written: `d\r.txt`, stored: `d\r.txt`, wantMain: `m\a.nines`},
 		{main: `.//a.nines`, written: `r.txt`, stored: `r.txt`, wantMain: `.//a.nines`},
 	} {
 		r := shard(1)
 		r.Files = []string{test.main}
-		r.Texts = map[string][]byte{test.main: []byte("# a model"), test.stored: {}}
+		text := fmt.Appendf(nil, "component db { fails every 1y repair empirical(%q) }", test.written)
+		r.Texts = map[string][]byte{test.main: text, test.stored: {}}
 		r = r.forSeparator('/')
 		if !hasModel(r, test.wantMain, path.Join(path.Dir(test.wantMain), test.written)) {
 			t.Errorf("%+v: got %s in %s", test, r.Files, r.Texts)
