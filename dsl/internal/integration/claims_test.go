@@ -56,7 +56,8 @@ func TestAdviceOnSizesSettles(t *testing.T) {
 			code: "W119", text: "store s { fragments 4 of a x 4 }",
 			help: "Add a member for parity.", edited: "store s { fragments 4 of a x 5 }",
 		},
-		{code: "W119", text: "quorum q { a x 2 }", help: "Add a replica.", edited: "quorum q { a x 3 }"},
+		{code: "W119", text: "quorum q { a x 1 }", help: "Use 3 members.", edited: "quorum q { a x 3 }"},
+		{code: "W119", text: "quorum q { a x 2 }", help: "Use 3 members.", edited: "quorum q { a x 3 }"},
 		{
 			code: "W116", text: "store s { a x 3 read 1 write 2 }",
 			help: "`read 2 write 2`", edited: "store s { a x 3 read 2 write 2 }",
@@ -70,6 +71,13 @@ func TestAdviceOnSizesSettles(t *testing.T) {
 				t.Errorf("%s\ngot %+v", c.edited, d)
 			}
 		}
+	}
+}
+
+func TestAdviceKeepsExternalShared(t *testing.T) {
+	const text = "external db { availability 99.9% } service cell { needs db } service s { runs cell x 2 }"
+	if d := firstWithCode(t, "W136", text); d == nil || strings.Contains(d.Help, "`db`") {
+		t.Errorf("got %+v, want help that leaves db alone", d)
 	}
 }
 

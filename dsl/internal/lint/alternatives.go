@@ -64,14 +64,19 @@ func (ck *Checker) warnSharedFailurePoints(n *model.Node, parts []int) {
 	allExternal := true
 	for _, part := range parts {
 		names = append(names, ck.Sys.Parts[part].Name)
-		sym := ck.symbolNamed(ck.Sys.Parts[part].Template)
-		allExternal = allExternal && sym != nil && syntax.Typed(sym.Decl) == "external"
+		allExternal = allExternal && ck.isExternal(part)
 	}
 	const most = 3 // names in the message
 	w := ck.ReportAt("W108", n.Pos,
 		"The primary and its fallback can fail together: both depend on %s.", diag.QuotedList(names, most)).
 		Help("Use a fallback with its own dependencies. If this is intended, add `# nines: ignore W108 REASON`.")
 	w.Minor = allExternal
+}
+
+// isExternal reports whether a part is declared as `external`, which says that it is shared on purpose.
+func (ck *Checker) isExternal(part int) bool {
+	sym := ck.symbolNamed(ck.Sys.Parts[part].Template)
+	return sym != nil && syntax.Typed(sym.Decl) == "external"
 }
 
 // combinedFailurePoints returns the single points of failure of n, sorted. points[child] must hold the single points
@@ -249,11 +254,11 @@ func (ck *Checker) alternativeName(n *model.Node, i int) string {
 }
 
 // sameAlternativesHelp returns the help text for two alternatives that both have the factors in needs. It looks at the
-// first factor that is a part. If that part is a single declared component, the text shows how to give each
-// alternative its own instance. Otherwise the advice is general.
+// first factor that is a part, and not `external`. If that part is a single declared component, the text shows how to
+// give each alternative its own instance. Otherwise the advice is general.
 func (ck *Checker) sameAlternativesHelp(needs []int) string {
 	first := slices.IndexFunc(needs, func(factor int) bool {
-		return factor < len(ck.Sys.Nodes) && ck.Sys.Nodes[factor].Kind == model.Leaf
+		return factor < len(ck.Sys.Nodes) && ck.Sys.Nodes[factor].Kind == model.Leaf && !ck.isExternal(ck.Sys.Nodes[factor].Part)
 	})
 	if first >= 0 {
 		part := &ck.Sys.Parts[ck.Sys.Nodes[needs[first]].Part]

@@ -94,9 +94,9 @@ func (ck *Checker) warnStore(s *model.Store, replaceable bool) {
 			Help("Add a member for parity. If this is intended, add `# nines: ignore W119 REASON`.")
 	case n.K == size:
 		ck.ReportAt("W119", n.Pos,
-			"No redundancy: every %s of `%s` needs %s copies, so losing one is an outage.",
+			"No redundancy: every %s of `%s` needs %s members, so losing one is an outage.",
 			word, store.Name, diag.AllOf(size)).
-			Help("Require fewer copies, such as `%s %d`. If this is intended, add `# nines: ignore W119 REASON`.",
+			Help("Require fewer, such as `%s %d`. If this is intended, add `# nines: ignore W119 REASON`.",
 				word, size-1)
 	default:
 		ck.warnCommonFailures(n, n.K, replaceable, ck.homeOf(s.Node))
@@ -155,18 +155,21 @@ func (ck *Checker) warnGroup(n *model.Node, replaceable bool, home int) {
 			return
 		}
 	}
+	advice := "Add a replica or require fewer."
+	switch {
+	case n.Kind == model.Quorum && size < 3: // a majority of two needs both
+		advice = "Use 3 members."
+	case size == 1:
+		advice = "Add a replica."
+	}
 	switch {
 	case size == 1:
 		d := ck.ReportAt("W119", n.Pos,
 			"No redundancy: this group has only one member. This warning is shown only for the first such group.")
-		d.Help("Add a replica. If this is intended, add `# nines: ignore W119 REASON`.")
+		d.Help("%s If this is intended, add `# nines: ignore W119 REASON`.", advice)
 		d.FirstOnly = true // drop later warnings of this kind
 		d.Minor = ck.isSizedByParam(n)
 	case k == size && n.Kind != model.Vote && n.Kind != model.BFT:
-		advice := "Add a replica or require fewer."
-		if n.Kind == model.Quorum && size == 2 { // one of two is no majority
-			advice = "Add a replica."
-		}
 		ck.ReportAt("W119", n.Pos,
 			"No redundancy: %s %s are required, so losing one is an outage.", diag.AllOf(size), ck.memberNoun(n)).
 			Help("%s If this is intended, add `# nines: ignore W119 REASON`.", advice)
