@@ -60,3 +60,32 @@ func TestNotesOnSharingByDefault(t *testing.T) {
 		}
 	}
 }
+
+// TestHelpOnSharingSettles checks that the edit that N304 advises removes the note, and leaves an `external` alone.
+func TestHelpOnSharingSettles(t *testing.T) {
+	const (
+		parts = "component pod { fails every 20d repair 2m }\nexternal dns { availability 99.9999% repair 5m }\n"
+		db    = "component db { fails every 100d repair 1h }\n"
+		cell  = "service cell { runs pod x 2  needs dns, db }\n"
+		world = "}\nsystem s = any of region.cell"
+		cells = cell + "service s { runs cell x 2 }\n"
+	)
+	for _, c := range []struct{ text, help, edited string }{
+		{
+			text: db + "domain region[2] {\n" + cell + world,
+			help: "`db`, declare it beside `region.cell`", edited: "domain region[2] {\n" + db + cell + world,
+		},
+		{
+			text: db + cells + "service admin { needs db }",
+			help: "`db`, declare it as a `component` that only", edited: db + cells,
+		},
+	} {
+		advises := func(d model.Diagnostic) bool { return d.Code == "N304" && strings.Contains(d.Help, c.help) }
+		if _, list := messagesOf(t, parts+c.text, false); !slices.ContainsFunc(list, advises) {
+			t.Errorf("%s\ngot %v, want the help %q", c.text, list, c.help)
+		}
+		if sys, list := messagesOf(t, parts+c.edited, false); sys == nil || slices.ContainsFunc(list, advises) {
+			t.Errorf("%s\ngot %v", c.edited, list)
+		}
+	}
+}
