@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/summary"
+	"nines/dsl"
 	"nines/model"
 )
 
@@ -176,6 +177,9 @@ type Check struct {
 // other operations, a check treats an invalid requirement as an error. m.System may be nil.
 func CheckDiagnostics(m *compiled.Model) (diagnostics []model.Diagnostic, hasErrors bool) {
 	diagnostics = slices.Clone(m.Diagnostics)
+	for i, d := range diagnostics {
+		diagnostics[i].Minor = d.Minor && d.Code != dsl.Copies // a check always lists what copies share
+	}
 	hasErrors = compiled.PromoteErrors(diagnostics) || m.System == nil
 	return diagnostics, hasErrors
 }

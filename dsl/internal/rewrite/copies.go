@@ -605,5 +605,5 @@ func (p *copier) noteCopies(m *syntax.Members, name string, private, shared []st
 	case len(private) > 0:
 		help = "If the copies actually share a component, declare it as `external NAME { ... }`."
 	}
-	p.Report(CopiesCode, m.Span, "%s", text).Help("%s", help)
+	p.Report(CopiesCode, m.Span, "%s", text).Help("%s", help).Minor = true
 }

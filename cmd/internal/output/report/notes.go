@@ -97,7 +97,7 @@ func (r *Report) LimitedNotes(notes []model.Diagnostic) layout.Block {
 		return layout.Notes(notes)
 	}
 	firsts := lists.UniqueBy(notes, func(d model.Diagnostic) string {
-		if d.Code == "N302" && d.Second.Line > 0 { // Unrelated readings share this code.
+		if d.Code == "N302" { // Unrelated readings share this code.
 			return d.Summary
 		}
 		return d.Code

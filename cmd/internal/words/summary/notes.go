@@ -90,8 +90,6 @@ func WorthActingOn(notes []model.Diagnostic, shown []Shown) []model.Diagnostic {
 		switch d.Code {
 		case IndependenceCode: // the headline says it, if it concerns the headline
 			return true
-		case "N302": // it points at a dependency only if sharing that would change the result
-			return d.Second.Line == 0
 		case "N301", "N308": // they restate what a statement means
 			return true
 		case SimulatedCode, model.BoundsCode, model.EstimateCode: // they name a method, and the values show its error
