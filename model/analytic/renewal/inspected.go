@@ -78,7 +78,7 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 	}
 	maxWidth := every / 4
 	period := newMesh(panels(every, maxPanelRatio, maxWidth, breaks))
-	if len(r.cycleMesh.panelEnds) > maxPanels || len(period.panelEnds) > maxPanels {
+	if r.cycleMesh.hasTooManyPanels() || period.hasTooManyPanels() {
 		return nil
 	}
 

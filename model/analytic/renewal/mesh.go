@@ -47,6 +47,9 @@ func newMesh(ends []float64) *mesh {
 // end returns the time at which the last panel ends.
 func (m *mesh) end() float64 { return m.panelEnds[len(m.panelEnds)-1] }
 
+// hasTooManyPanels reports whether m exceeds maxPanels. So does every mesh whose subdivision has stopped at that limit.
+func (m *mesh) hasTooManyPanels() bool { return len(m.panelEnds)-1 > maxPanels }
+
 // panels returns the boundaries of panels that divide [0, end]. The slice breaks lists times that should be boundaries,
 // in any order. A break is ignored if it is beyond end, almost at 0, or almost at another boundary.
 //

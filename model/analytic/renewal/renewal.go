@@ -92,7 +92,7 @@ func NewEquation(a *model.Automaton, end float64) *Equation {
 	}
 	e := &Equation{automaton: a}
 	e.mesh, e.Kinks = meshFor(a, end, func(model.State, dist.Law) bool { return true })
-	if len(e.mesh.panelEnds) > maxPanels {
+	if e.mesh.hasTooManyPanels() {
 		return nil
 	}
 	// A list of samples adds a panel for each sample, and the work grows with the square of the panels. The states of
