@@ -329,12 +329,13 @@ func (d *drawing) drawEdge(c draw.Canvas, t *chart.Theme, i int) {
 // curveThrough returns a line on the canvas through the points of path. Points that are neither level nor straight
 // above each other are joined by an S-curve, which starts and ends in the direction of the layout.
 func (d *drawing) curveThrough(path []graph.Point) vg.Path {
+	const rounding = 1e-9 // in points; it differs between processors
 	var line vg.Path
 	line.Move(onCanvas(path[0]))
 	for i := range len(path) - 1 {
 		a, b := onCanvas(path[i]), onCanvas(path[i+1])
 		switch {
-		case a.X == b.X || a.Y == b.Y:
+		case math.Abs(float64(a.X-b.X)) < rounding || math.Abs(float64(a.Y-b.Y)) < rounding:
 			line.Line(b)
 		case d.layout.Across: // from left to right
 			middle := (a.X + b.X) / 2
