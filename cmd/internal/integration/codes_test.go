@@ -34,7 +34,7 @@ var recognizedOnly = map[string][]string{
 	"cmd/internal/analyze/pitfall":         {"W119"},
 	"cmd/internal/output/report/explained": {"N211"},
 	"cmd/internal/words/summary":           {"N232", "W101", "W125"},
-	"dsl/draft":                            {"E161", "E163", "N311", "W103", "W113", "W119"},
+	"dsl/draft":                            {"E161", "E163", "N311", "W103", "W108", "W113", "W119"},
 }
 
 // TestCodes checks that every code in the source is explained, and that every explained code is raised. Only one
