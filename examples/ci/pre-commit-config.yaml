@@ -7,18 +7,20 @@ repos:
         entry: nines fmt -w
         language: system
         files: \.nines$
-      - id: nines-check
-        name: check the requirements of nines models
+      - id: nines-check-deleted
+        name: check nines models after a deletion
         # pre-commit does not report deleted files, so the hook always starts. An alias of git has a shell on Windows too.
         always_run: true
-        require_serial: true
         entry: |-
-          git -c 'alias.nines-check=!edited=; for word; do
-            shift
-            case $word in *.nines) edited=1 ;; *) set -- "$@" "$word" ;; esac
-          done
-          [ "$edited" ] || ! git diff --cached --quiet --no-renames --diff-filter=D -- "*.nines" || exit 0
+          git -c 'alias.nines-check=!git diff --cached --quiet --no-renames --diff-filter=D -- "*.nines" && exit 0
           git grep -q "" -- "*.nines" || exit 0
           nines check .' nines-check
+        pass_filenames: false
+        language: system
+        files: \.nines$
+      - id: nines-check
+        name: check the requirements of nines models
+        entry: nines check .
+        pass_filenames: false # an edit also affects the models that use the file
         language: system
         files: \.nines$
