@@ -239,13 +239,14 @@ func (r *Reporter) SortedDiagnostics() []model.Diagnostic {
 		)
 	})
 	list := make([]model.Diagnostic, 0, len(r.diagnostics))
-	shown := map[string]bool{} // the codes of the FirstOnly diagnostics so far
+	shown := map[string]int{} // by code: the position of the FirstOnly diagnostic in list
 	for _, d := range r.diagnostics {
 		if d.FirstOnly {
-			if shown[d.Code] {
+			if first, isShown := shown[d.Code]; isShown {
+				list[first].Minor = list[first].Minor && d.Minor // it stands for the others too
 				continue
 			}
-			shown[d.Code] = true
+			shown[d.Code] = len(list)
 		}
 		if IsErrorCode(d.Code) {
 			r.suggestDecimalPoint(d)

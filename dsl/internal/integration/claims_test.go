@@ -94,6 +94,8 @@ external psp { availability 99.9% repair 1h }
 		minor      bool
 	}{
 		{code: "W103", text: sites + "standby s { live, dr switch 5m }", minor: true},
+		{code: "W103", text: sites + "service near { runs b x 2 in zone[1] } standby s { live, near switch 5m }"},
+		{code: "W103", text: sites + "service near { needs live } standby s { 2 of (live, near, dr) switch 5m }"},
 		{code: "W103", text: sites + "service s { runs 2 of (live, dr) }"},
 		{code: "W103", text: sites + "service s { needs live, dr }"},
 		{code: "W103", text: "standby s { a x 2 in zone[1] }"},
@@ -108,6 +110,8 @@ external psp { availability 99.9% repair 1h }
 		{code: "W119", text: "store s { a x n read 1 write 1 }", minor: true},
 		{code: "W119", text: "service s { needs 1 of a x 1 }"},
 		{code: "W119", text: "service s { needs 1 of a x 1  runs b x n }"},
+		{code: "W119", text: "service s { needs 1 of a x n, 1 of b x 1 }"},
+		{code: "W119", text: "service s { needs 1 of a x n, 1 of b x n }", minor: true},
 		{code: "W119", text: "param m = 2 service s { runs 2 of a x m }"},
 	} {
 		if d := firstWithCode(t, c.code, parts+c.text); d == nil || d.Minor != c.minor {

@@ -22,7 +22,7 @@ const maxGroupWork = 4_000_000
 func (ck *Checker) warnRedundancy() {
 	// A node is replaceable if it lies inside one of several alternatives, such as east in `east else west`. A group
 	// in east may keep all its members in one failure domain on purpose, because west can replace it.
-	var alternatives, members []int
+	var alternatives []int
 	for i := range ck.Sys.Nodes {
 		n := &ck.Sys.Nodes[i]
 		hasSpare := n.Kind == model.AtLeast && n.K < len(n.Children)
@@ -30,12 +30,8 @@ func (ck *Checker) warnRedundancy() {
 		if hasSpare || isFullFallback {
 			alternatives = append(alternatives, n.Children...)
 		}
-		if n.Kind == model.Standby && lower.ActiveCount(n) < len(n.Children) {
-			members = append(members, n.Children...)
-		}
 	}
-	children := func(node int) []int { return ck.Sys.Nodes[node].Children }
-	replaceable := walk.Reachable(alternatives, children)
+	replaceable := walk.Reachable(alternatives, func(node int) []int { return ck.Sys.Nodes[node].Children })
 
 	// warnStore covers the read and write nodes of a store, so the loop over groups skips them.
 	isStoreOperation := map[int]bool{}
@@ -59,14 +55,33 @@ func (ck *Checker) warnRedundancy() {
 
 	// A group inside a member of a standby is replaceable too. Its warning is minor, but still fails --strict.
 	hasSpare := map[model.Pos]bool{}
-	for node := range walk.Reachable(members, children) {
-		if n := &ck.Sys.Nodes[node]; len(n.Children) > 1 {
-			hasSpare[n.Pos] = true
+	for node := range ck.Sys.Nodes {
+		if ck.Sys.Stacked(node) && !ck.Sys.Nodes[node].IsRoute() {
+			ck.addSparedGroups(&ck.Sys.Nodes[node], hasSpare)
 		}
 	}
 	for _, d := range ck.Diagnostics() {
 		if d.Code == "W103" && hasSpare[d.Pos] {
 			d.Minor = true
+		}
+	}
+}
+
+// addSparedGroups adds the groups inside the members of a standby to spared, if enough members do not depend on the
+// failure domain of the group.
+func (ck *Checker) addSparedGroups(standby *model.Node, spared map[model.Pos]bool) {
+	users := map[int]int{} // by part: the number of members that it can affect
+	for _, member := range standby.Children {
+		for _, part := range slices.Compact(slices.Sorted(slices.Values(ck.Sys.Around(member)))) {
+			users[part]++
+		}
+	}
+	spares := len(standby.Children) - lower.ActiveCount(standby)
+	for _, node := range ck.Sys.HardBelow(standby.Children...) {
+		n := &ck.Sys.Nodes[node]
+		if len(n.Children) > 1 && !ck.Graph.HasCompositeChild(n) {
+			domain := ck.Sys.Parts[ck.Sys.Nodes[n.Children[0]].Part].Place
+			spared[n.Pos] = users[domain] <= spares
 		}
 	}
 }

@@ -86,7 +86,7 @@ type Diagnostic struct {
 	Summary  string `json:"summary"`                    // the problem, in words
 	Position
 	Help  string `json:"help,omitempty"`  // a suggested action, in words
-	Minor bool   `json:"minor,omitempty"` // it is probably intended, so text shows it only with --all
+	Minor bool   `json:"minor,omitempty"` // it is probably intended, so a brief output can leave it out
 }
 
 // NewDiagnostic converts d to its JSON form, with the command-line hint for its code.
