@@ -49,10 +49,17 @@ func (c cluster) replicas() string {
 
 // allReplicas finds `runs 3 of web x 3`, unless the warning on that has been silenced.
 func (f *finder) allReplicas() {
+	users := slices.DeleteFunc(slices.Clone(f.statements), func(s syntax.Statement) bool {
+		switch s.(type) {
+		case *syntax.Maintenance, *syntax.Crew, *syntax.CommonCause, *syntax.Shock, *syntax.Require, *syntax.Scenario:
+			return true // it names components, but sends them no requests
+		}
+		return false
+	})
 	for _, c := range f.clusters() {
 		isWarning := func(d model.Diagnostic) bool { return d.Code == "W119" && d.Pos == c.node.Pos }
 		name := lastName(c.Part)
-		hasOtherUsers := f.references(name) > 1 // the capacity would change them too
+		hasOtherUsers := references(users, name) > 1 // the capacity would change them too
 		if c.node.Loads != nil || !slices.ContainsFunc(f.reported, isWarning) || hasOtherUsers {
 			continue
 		}

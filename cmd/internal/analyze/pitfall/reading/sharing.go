@@ -268,7 +268,7 @@ func (f *finder) sharedNeed() {
 			}
 			name := lastName(ref)
 			c, ok := f.declaration(ref).(*syntax.Component)
-			if !ok || syntax.Typed(c) != "component" || len(f.parts[name]) != 1 || size < 2 || f.references(name) > 1 {
+			if !ok || syntax.Typed(c) != "component" || len(f.parts[name]) != 1 || size < 2 || references(f.statements, name) > 1 {
 				continue
 			}
 			f.add(array.Name, f.redeclare(c, name, fmt.Sprintf("component %s[%d]", name, size))).
@@ -280,9 +280,9 @@ func (f *finder) sharedNeed() {
 	}
 }
 
-// references counts the dependencies on a name.
-func (f *finder) references(name string) (count int) {
-	for _, s := range f.statements {
+// references counts the dependencies on a name in statements.
+func references(statements []syntax.Statement, name string) (count int) {
+	for _, s := range statements {
 		syntax.Dependencies(s, func(ref *syntax.Ref, _ *syntax.Members) {
 			if lastName(ref) == name {
 				count++
