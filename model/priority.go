@@ -35,11 +35,10 @@ func (s *System) Original(node int) int {
 }
 
 // Follows returns the standby of services that node is a view of, or None if node is no such view. The view has no state
-// of its own. It answers as its children do whose positions are active in the original, so all priorities fail over
-// together.
+// of its own. It answers as its children do whose positions are active in the original, so all views fail over together.
 func (s *System) Follows(node int) int {
 	n := &s.Nodes[node]
-	if n.Waiting == nil || n.View == nil || n.View.Priority == AnyPriority || !s.Stacked(node) {
+	if n.Waiting == nil || n.View == nil || !s.Stacked(node) {
 		return None
 	}
 	return n.View.Of

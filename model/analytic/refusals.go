@@ -40,7 +40,7 @@ func refusal(sys *model.System) error {
 	var failoverNeeds, startNeeds []int
 	for node := range sys.Nodes {
 		if sys.Follows(node) != model.None {
-			return structure.Refusef("requests of different priorities pass through a failover between services")
+			return structure.Refusef("priorities or a load balancer depend on a failover between services")
 		}
 		if n := &sys.Nodes[node]; n.Waiting != nil {
 			failoverNeeds = append(failoverNeeds, n.Children...)

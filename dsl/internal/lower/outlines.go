@@ -1,6 +1,10 @@
 package lower
 
-import "nines/model"
+import (
+	"slices"
+
+	"nines/model"
+)
 
 // This file builds the conditions by which a load balancer routes requests. A condition only watches a member. It is up
 // or down, so it must pass on neither the member's partial failures nor its wrong answers.
@@ -37,12 +41,11 @@ func (l *loadBalancer) outline(node int, kind outlineKind) int {
 		l.hidesSome[group] = l.hidesSome[node]
 		return l.outline(node, kind)
 	}
-	if n.Kind == model.Not || (isIndivisible && (kind != knownOutages || n.Loads != nil)) {
+	if (n.Kind == model.Not && kind != allButOverload) || (isIndivisible && (kind != knownOutages || n.Loads != nil)) {
 		return node
 	}
 	made := l.add(model.Node{}) // a placeholder, in case of a dependency cycle
 	l.outlines[key] = made
-	isPartial := n.Kind == model.Mix || n.Kind == model.Else || n.Kind == model.Cached
 	var gate model.Node
 	switch {
 	case isIndivisible:
@@ -56,18 +59,31 @@ func (l *loadBalancer) outline(node int, kind outlineKind) int {
 			gate.Kind = model.Service
 			gate.Name = n.Name
 		}
-	case n.Kind == model.Tolerant, kind == allButOverload && isPartial:
+	case n.Kind == model.Standby && (kind == allButOverload || !n.IsRoute()):
+		gate = l.standbyOutline(node, kind)
+	case n.Kind == model.Tolerant, kind == allButOverload && n.Kind != model.Pool:
 		gate = n
 		gate.Children = l.outlineEach(n.Children, kind)
 	default: // K is 0 for a mix, a fallback and a cache, which answer some requests while any child does
 		gate = KOfN(max(n.K, 1), l.outlineEach(n.Children, kind))
 	}
-	if kind == allButOverload {
-		gate.UpAt = n.UpAt
-	}
 	gate.Pos = l.pos
 	l.graph.sys.Nodes[made] = gate
 	return made
+}
+
+// standbyOutline returns the gate for the outline of a standby of services. It is down during each failover of the standby.
+func (l *loadBalancer) standbyOutline(node int, kind outlineKind) model.Node {
+	view := l.graph.sys.Nodes[node]
+	view.View = &model.View{Of: l.graph.sys.Original(node)}
+	view.Children = l.outlineEach(view.Children, kind)
+	if view.K <= 1 || kind == allButOverload {
+		return view
+	}
+	// The view would divide the requests among the active members, so it only tells whether there are enough of them.
+	enough := l.add(KOfN(view.K, view.Children))
+	view.Children = slices.Repeat([]int{l.add(model.NewNode(model.Series))}, len(view.Children))
+	return model.NewNode(model.Series, l.add(view), enough)
 }
 
 // condition returns the outline of node, in which a wrong answer counts as an answer.
@@ -90,8 +106,13 @@ func (l *loadBalancer) addFailedOver(route, member int) int {
 		}
 		return node
 	}
-	// The load on a member depends on the routes, so they must not depend on its capacity.
-	watched := l.outline(member, allButOverload)
+	watched := member
+	if l.sheds[member] {
+		standIn := model.NewNode(model.Series, member)
+		standIn.UpAt = l.graph.sys.Nodes[member].UpAt
+		watched = l.add(standIn)
+		l.standIns = append(l.standIns, watched)
+	}
 	l.graph.sys.Nodes[route].Children[0] = watched
 	answers := answered(watched)
 	fails := not(answers)
@@ -99,6 +120,20 @@ func (l *loadBalancer) addFailedOver(route, member int) int {
 	probe.Children = []int{watched, fails}
 	probeAnswers := answered(l.add(probe))
 	return not(l.add(KOfN(1, []int{both(probeAnswers, answers), both(not(probeAnswers), fails)})))
+}
+
+// ignoreOverloads hides the capacities of members from the routes that watch their thresholds, because the load on a member
+// depends on these routes. The share that a member serves depends on its own load balancers, so they must be in place.
+func (l *loadBalancer) ignoreOverloads() {
+	if l.standIns == nil {
+		return
+	}
+	l.sheds = l.graph.nodesAbove(l.graph.hasCapacity)
+	for _, node := range l.standIns {
+		l.pos = l.graph.sys.Nodes[node].Pos
+		children := l.outlineEach(l.graph.sys.Nodes[node].Children, allButOverload)
+		l.graph.sys.Nodes[node].Children = children
+	}
 }
 
 // addAnswered adds a node that is up for the requests that node answers, rightly or wrongly, and down for the others.
