@@ -5,7 +5,10 @@ import (
 	"math"
 	"testing"
 
+	"nines/dsl"
+	"nines/dsl/internal/dsltest"
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/modeltest"
 )
 
@@ -40,6 +43,47 @@ func TestThresholdSeesRoutesInsideMember(t *testing.T) {
 		{"service cell { needs auth, db hits 50% }", want},
 		{"service cell { needs db hits 50%  capacity 1000 rps }", want},
 	})
+}
+
+// TestOverloadInsideMemberDoesNotLast has regions that fall below the threshold of their cells with the load of both. Each
+// region is down a hundredth of the time, and the other then rejects 40% of the requests.
+func TestOverloadInsideMemberDoesNotLast(t *testing.T) {
+	const text = `component db { fails every 9d repair 1d }
+		service cell { needs db  capacity 60 rps  up at 90% }
+		service region { needs pair }
+		service s { runs region x 2  demand 100 rps }`
+	const down = 0.01
+	checkRoutes(t, text, model.Unavailability, []routeCase{{"standby pair { cell x 2 }", 2*down*(1-down)*0.4 + down*down}})
+	if d := firstWithCode(t, "N370", text+"\nstandby pair { cell x 2 }"); d != nil {
+		t.Errorf("an instant failover has the note %q", d.Summary)
+	}
+	if firstWithCode(t, "N370", text+"\nstandby pair { cell x 2  switch 1m }") == nil {
+		t.Error("no note says that the load balancer misses the failovers")
+	}
+}
+
+// TestStandbyInsideMemberStaysExact has standbys whose failovers change no route, because they take no time or stop all
+// members.
+func TestStandbyInsideMemberStaysExact(t *testing.T) {
+	const components = `component db, lb1, lb2 { fails every 9d repair 1d }
+		service cell { needs db  errors 0.001% }
+		`
+	for _, text := range []string{
+		"standby pair { cell x 2 }\nservice region { needs pair }\nservice s { runs region x 2 }",
+		`standby pair { cell x 2  switch 1m }
+		service eu { needs lb1, pair }
+		service us { needs lb2, pair }
+		service s { runs 1 of (eu, us) }`,
+	} {
+		opts := analytic.Options{Targets: []string{"s"}, Measures: []model.Measure{model.Unavailability}, LongRun: true}
+		results, _, err := analytic.Evaluate(t.Context(), dsltest.Load(t, components+text, dsl.Options{}), opts)
+		if err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+		if v, _ := results[0].Find(model.Unavailability); v.Method != model.Exact {
+			t.Errorf("%s: the unavailability is %s, want an exact value", text, modeltest.Text(v))
+		}
+	}
 }
 
 // TestSoftDependencyKeepsSharesOfFailovers has cells whose failovers often overlap.

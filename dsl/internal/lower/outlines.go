@@ -59,9 +59,9 @@ func (l *loadBalancer) outline(node int, kind outlineKind) int {
 			gate.Kind = model.Service
 			gate.Name = n.Name
 		}
-	case n.Kind == model.Standby && (kind == allButOverload || !n.IsRoute()):
+	case n.Kind == model.Standby && l.follows(node, kind):
 		gate = l.standbyOutline(node, kind)
-	case n.Kind == model.Tolerant, kind == allButOverload && n.Kind != model.Pool:
+	case n.Kind == model.Tolerant, kind == allButOverload && !n.Kind.IsGroup():
 		gate = n
 		gate.Children = l.outlineEach(n.Children, kind)
 	default: // K is 0 for a mix, a fallback and a cache, which answer some requests while any child does
