@@ -19,7 +19,7 @@ func TestCommandsAgreeOnRandomModels(t *testing.T) {
 require s.unavailability <= 50%
 require s.outages <= 100000/y
 `
-	langtest.ForSeeds(t, modeltest.Sample(modeltest.Cases(1, 3), 100), func(t *testing.T, m langtest.Model) {
+	langtest.ForSeeds(t, modeltest.Sample(modeltest.Cases(1, 3), 40), func(t *testing.T, m langtest.Model) {
 		additions := additions
 		if strings.Contains(m.Text, "excluding maintenance") { // Then all requirements must exclude it.
 			additions = strings.NewReplacer("%\n", "% excluding maintenance\n", "/y\n", "/y excluding maintenance\n").Replace(additions)

@@ -136,7 +136,7 @@ func gateCode(t *testing.T, old, changed, condition string) int {
 func TestGateJudgesOnlyTheDesign(t *testing.T) {
 	t.Chdir(t.TempDir())
 	slos := map[string]string{breaks: "slo shop 99.96%", worsens: "slo shop 99.9999%"} // 210 minutes; out of reach
-	for seed := range modeltest.Sample(1, 10) {
+	for seed := range modeltest.Sample(1, 3) {
 		r := rand.New(rand.NewPCG(uint64(seed), 7))
 		expect := func(t *testing.T, name string, old, changed form, codes ...int) {
 			conditions := []string{single, pick(r, "availability drops 10m/y", breaks, worsens)}

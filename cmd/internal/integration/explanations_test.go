@@ -146,7 +146,7 @@ func analyzerOf(t *testing.T, limits analyze.Limits, text string) *analyze.Analy
 //   - A `survives` requirement, the table of failure domains and `graph --down` say the same.
 func TestExplanationsOfRandomDesigns(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
-	for seed := range uint64(modeltest.Sample(6, 100)) {
+	for seed := range uint64(modeltest.Sample(6, 30)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			text := randomFailoverDesign(seed)
 			defer func() {

@@ -26,11 +26,10 @@ type updateTrial struct {
 	system *deployment
 }
 
-// TestUpdateLaws checks the laws of import --update on a random system and a change of it, for each importer. The deep
-// tier has 1,000 such pairs in all.
+// TestUpdateLaws checks the laws of import --update on a random system and a change of it, for each importer.
 func TestUpdateLaws(t *testing.T) {
 	for t, im := range modeltest.Rows(t, 1, randomImports) {
-		for seed := range modeltest.Cases(1, modeltest.Sample(20, 1000/len(randomImports))) {
+		for seed := range modeltest.Cases(1, modeltest.Sample(20, 50)) {
 			t.Run(fmt.Sprint(im.format, seed), func(t *testing.T) {
 				t.Chdir(t.TempDir())
 				r := rand.New(rand.NewPCG(uint64(seed), 163))

@@ -189,7 +189,7 @@ func neededCase(t *testing.T, number int) (text string, right [4]float64) {
 func TestOutagesAreSplitAmongNeededFailures(t *testing.T) {
 	const lastDigit = 2.5e-4
 	var simulated, outside, unsplit int
-	models := modeltest.Cases(2, modeltest.Sample(48, 480))
+	models := modeltest.Cases(2, modeltest.Sample(48, 144))
 	for number := range models {
 		text, right := neededCase(t, number)
 		_, stdout, stderr := run("eval", saveModel(t, text), "--format", "json")

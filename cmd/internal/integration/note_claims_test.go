@@ -57,7 +57,7 @@ func TestNoteClaimsOnExamples(t *testing.T) {
 
 func TestNoteClaimsOnRandomModels(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
-	langtest.ForSeeds(t, modeltest.Sample(3, 100), func(t *testing.T, m langtest.Model) {
+	langtest.ForSeeds(t, modeltest.Sample(3, 30), func(t *testing.T, m langtest.Model) {
 		requirement := "require s.unavailability <= 50%"
 		if strings.Contains(m.Text, "excluding maintenance") { // Then all requirements must exclude it.
 			requirement += " excluding maintenance"

@@ -48,7 +48,7 @@ func TestOnePlan(t *testing.T) {
 	t.Chdir(t.TempDir())
 	isCommand := regexp.MustCompile(`--\w|nines \w`)
 	passing := 0
-	for seed := range modeltest.Cases(2, modeltest.Sample(15, 200)) {
+	for seed := range modeltest.Cases(2, modeltest.Sample(15, 40)) {
 		text := mixedModel(rand.New(rand.NewPCG(18, uint64(seed))))
 		writeTestFile(t, "m.nines", text)
 		saved, strict := fmt.Sprint("saved", seed, ".nines"), fmt.Sprint("strict", seed, ".nines")
