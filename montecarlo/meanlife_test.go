@@ -59,6 +59,33 @@ func TestMissionWithoutOutagesMissesByMeanLife(t *testing.T) {
 	}
 }
 
+// TestFewShortMissionsShowMeanLife has a slow repair, which keeps each series of missions short. All of them together are
+// shorter than one life, and have no outage.
+func TestFewShortMissionsShowMeanLife(t *testing.T) {
+	sys := simtest.Load(t, `mission 1s
+		component unit[2] { fails every 10y no repair  fails every 1000000y repair 1y }
+		system s = any of unit
+		require s.mtbf >= 1h`)
+	v, _, err := DecideOverLife(t.Context(), sys, &sys.Requirements[0], Options{Seed: 1, Workers: 1, Events: 4e3})
+	if err != nil || v.Status != model.Pass || math.Abs(v.Value.Value/(15*model.Year)-1) > 0.3 {
+		t.Errorf("got %+v with %+v and %v, want a pass with 15 years", v, v.Value, err)
+	}
+}
+
+// TestTrialOfMissionKeepsBudget has missions with more events than the whole simulation may take.
+func TestTrialOfMissionKeepsBudget(t *testing.T) {
+	sys := simtest.Load(t, `mission 20y
+		component unit { fails every 1000y no repair }
+		component blip { fails every 1h repair 1s }
+		service s { needs unit, blip }
+		require s.outages <= 1/y`)
+	const budget = 2e4
+	_, report, err := DecideOverLife(t.Context(), sys, &sys.Requirements[0], Options{Seed: 1, Workers: 1, Events: budget})
+	if err != nil || report.Events > 2*budget {
+		t.Errorf("got %+v and %v, want about %g events", report, err, budget)
+	}
+}
+
 // TestWearingPartKeepsMTBFOfMission has a mean life of 4.5 years. It fails within two years with the probability 1 - e^-0.064.
 func TestWearingPartKeepsMTBFOfMission(t *testing.T) {
 	const upTime = 2 * (1 - 0.064/4 + 0.064*0.064/14) * model.Year

@@ -151,6 +151,10 @@ func TestMemberBelowThresholdGetsNoRequests(t *testing.T) {
 		// Two members below their threshold leave too few for the requests that they both fail.
 		{"service s { runs 2 of cell x 3 switch 1s }", 0.5 * 0.5},
 
+		// The errors of a member without a threshold cost only its own requests, even if two members are needed.
+		{`service flaky { errors 30% }
+			service s { runs 2 of (cell, flaky x 2) switch 1s }`, 0.5*0.2 + 0.5*0.3},
+
 		// A capacity that is never reached changes nothing. One that is reached gets the load that has moved.
 		{`component disk { fails every 9d repair 9d }
 			service roomy { needs disk hits 50%  up at 90%  capacity 200 rps }

@@ -249,3 +249,15 @@ func TestChanceAmongGroups(t *testing.T) {
 		}
 	}
 }
+
+// TestChanceExplainsOnlySmallExcess has an overlap that chance would hardly give. If the model has nearly all of its downtime
+// already, the rest needs only a common overlap.
+func TestChanceExplainsOnlySmallExcess(t *testing.T) {
+	_, _, services := redundantIn(t, "a,1000,5000,\nb,1000,5000,\nc,,,\nlb,,,\n", 100_000)
+	s := services[0]
+	for modeled, want := range map[float64]bool{0: false, 0.95 * s.Unavailability: true} {
+		if got := s.ChanceExplains(t.Context(), modeled); got != want {
+			t.Errorf("with %g of %g in the model, chance explains the rest: %v, want %v", modeled, s.Unavailability, got, want)
+		}
+	}
+}

@@ -1,0 +1,20 @@
+package live
+
+import (
+	"strings"
+	"testing"
+
+	"nines/model"
+)
+
+func TestEffectNamesErrorBudget(t *testing.T) {
+	for allowed, want := range map[float64]string{
+		1e-3: "per year. The error budget is 8.76\u00a0h.",
+		1:    "per year.", // It has no limit on the downtime.
+	} {
+		p := &model.Plan{Steps: make([]model.Step, 1), Allowed: allowed, After: model.Value{Value: 1e-4, Method: model.Exact}}
+		if got := effectText(p); !strings.HasSuffix(got, want) {
+			t.Errorf("got %q, want it to end with %q", got, want)
+		}
+	}
+}
