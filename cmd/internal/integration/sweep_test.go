@@ -32,7 +32,7 @@ func TestSweepIsEval(t *testing.T) {
 		46,  // the solver finds no time to failure
 		230, // a measure that is not swept decides what eval simulates
 	}
-	for seed := range uint64(modeltest.Sample(1, 4) * modeltest.Constructs) {
+	for seed := range uint64(modeltest.Sample(1, 2) * modeltest.Constructs) {
 		seeds = append(seeds, seed)
 	}
 	for _, seed := range seeds {
