@@ -58,9 +58,11 @@ func (f *finder) allReplicas() {
 	})
 	for _, c := range f.clusters() {
 		isWarning := func(d model.Diagnostic) bool { return d.Code == "W119" && d.Pos == c.node.Pos }
+		if c.node.Loads != nil || !slices.ContainsFunc(f.reported, isWarning) {
+			continue
+		}
 		name := lastName(c.Part)
-		hasOtherUsers := references(users, name) > 1 // the capacity would change them too
-		if c.node.Loads != nil || !slices.ContainsFunc(f.reported, isWarning) || hasOtherUsers {
+		if references(users, name) > 1 { // The capacity would change the other users too.
 			continue
 		}
 		share := fmt.Sprintf("%g%%", math.Ceil(1e4/float64(c.node.K))/100) // together they must serve all requests
