@@ -119,7 +119,12 @@ func TestHarmlessClauseInNestedGroups(t *testing.T) {
 		"service region { runs cell x 2 switch 1d  up at 90% }",
 		"service site { needs cell, shard hits 50% }\nservice region { runs site x 2  up at 90% }",
 	}
-	balancers := []string{"runs region x 2 switch 1m", "runs region x 2", "runs 2 of region x 3 switch 1m", "runs region x 3 switch 1m retry 1"}
+	balancers := []string{
+		"runs region x 2 switch 1m",
+		"runs region x 2",
+		"runs 2 of region x 3 switch 1m",
+		"runs region x 3 switch 1m retry 1",
+	}
 	clauses := []string{"capacity 1000 rps", "needs auth", "errors 0.0001%", "optional ads"}
 	for _, region := range regions[:modeltest.Cases(1, len(regions))] {
 		for _, balancer := range balancers[:modeltest.Cases(1, len(balancers))] {
