@@ -31,6 +31,25 @@ func TestBalancerSeesFailoverInsideMember(t *testing.T) {
 	})
 }
 
+// TestBalancerFollowsEverySlowFailover tries each setting that can leave a standby down although it has a spare.
+func TestBalancerFollowsEverySlowFailover(t *testing.T) {
+	const text = `component db, dns { fails every 9d repair 1d }
+		service cell { needs db  errors 0.001%% }
+		standby pair { cell x 2  %s }
+		service region { needs pair }
+		service s { runs region x 2 }`
+	for _, setting := range []string{"detect 1m", "switch 1m", "succeeds 90% else 1h", "needs dns"} {
+		sys := dsltest.Load(t, fmt.Sprintf(text, setting), dsl.Options{})
+		isWatched := false
+		for node := range sys.Nodes {
+			isWatched = isWatched || sys.Follows(node) != model.None
+		}
+		if !isWatched {
+			t.Errorf("with %q, the load balancer does not watch the standby", setting)
+		}
+	}
+}
+
 // TestThresholdSeesRoutesInsideMember has cells that fail half of their requests half of the time. A region is below its
 // threshold unless both are healthy, and then it loses a third on average.
 func TestThresholdSeesRoutesInsideMember(t *testing.T) {
