@@ -38,6 +38,9 @@ var (
 	histogramEnd = regexp.MustCompile(`\b(?:latency|ms|us|ns|millis|secs?|\w*seconds|histogram|count|bucket) $`)
 	// speedInLabel matches the words of a label that sorts requests by their times.
 	speedInLabel = regexp.MustCompile(`\b(?:latency|duration|response time)\b`)
+	// limitInText matches a time limit in a sentence. Its groups are the number and the unit.
+	limitInText = regexp.MustCompile(`(?i)(?:\b(?:within|under|below|(?:less|faster|slower|longer) than)|<=?)\s*` +
+		`(\d*\.?\d+)\s*(?:(ms|msecs?|millis\w*)|s|secs?|seconds?)\b`)
 	// identifier matches the name of a metric, a label or a function.
 	identifier = regexp.MustCompile(`\b[A-Za-z_][\w.]*`)
 	// thresholdQuery matches Datadog's count of the values of a distribution below or above a limit.
@@ -56,8 +59,8 @@ var timeUnits = map[string]string{
 	"latency": "", "duration": "", "time": "", "elapsed": "", "took": "", "delay": "", "lag": "", "ttfb": "", "rtt": "",
 }
 
-// findTimeLimit sets s.timeHint and s.timeLimit from the indicator, the name and any other names of an SLO.
-func (s *SLO) findTimeLimit(indicator *yaml.Node, otherNames ...string) {
+// findTimeLimit sets s.timeHint and s.timeLimit from the indicator, the description and the names of an SLO.
+func (s *SLO) findTimeLimit(indicator *yaml.Node, description string, otherNames ...string) {
 	query := allRequests.ReplaceAllString(allText(indicator), "")
 	for _, m := range comparison.FindAllStringSubmatch(query, -1) {
 		words, number, unit := table.Words(m[1]), m[2], m[3]
@@ -88,6 +91,13 @@ func (s *SLO) findTimeLimit(indicator *yaml.Node, otherNames ...string) {
 		s.timeHint = "indicator"
 	case speedInName.MatchString(s.wordsOf(strings.Join(append(otherNames, s.Name), " "))):
 		s.timeHint = "name"
+	}
+	if m := limitInText.FindStringSubmatch(description); m != nil {
+		s.timeHint = cmp.Or(s.timeHint, "description")
+		s.timeLimit = m[1] + "s"
+		if isMilliseconds := m[2] != ""; isMilliseconds {
+			s.timeLimit = m[1] + "ms"
+		}
 	}
 }
 

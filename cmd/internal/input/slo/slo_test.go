@@ -136,6 +136,33 @@ func TestTimeHints(t *testing.T) {
 	}
 }
 
+func TestTimeLimitInDescription(t *testing.T) {
+	formats := []string{
+		`{version: prometheus/v1, service: a, slos: [{name: ok, description: %q, objective: 99, sli: {raw: {query: n}}}]}`,
+		`{kind: ServiceLevelObjective, metadata: {name: ok},
+  spec: {description: %q, target: 99, indicator: {ratio: {errors: {metric: n}, total: {metric: 'n{job="a"}'}}}}}`,
+		`{apiVersion: openslo/v1alpha, kind: SLO, metadata: {name: ok},
+  spec: {description: %q, service: a, objectives: [{target: 0.99, ratioMetrics: {good: {query: n}}}]}}`,
+	}
+	for description, want := range map[string]string{
+		"99% of requests are served within 300 ms.":     "description 300ms",
+		"Pages load in less than 2.5 seconds":           "description 2.5s",
+		"p99 <1s":                                       "description 1s",
+		"Under 50 milliseconds":                         "description 50ms",
+		"99% of requests succeed within 30 days":        "",
+		"A probe runs every 30s, and has a 5s timeout.": "",
+		"Responses with a status below 500 succeed.":    "",
+		"Availability. Latency has its own SLO.":        "",
+	} {
+		for _, format := range formats {
+			slos, problems, _ := Read(File{Text: fmt.Appendf(nil, format, description)})
+			if problems != nil || slos[0].Unchecked != "" || strings.TrimSpace(slos[0].timeHint+" "+slos[0].timeLimit) != want {
+				t.Errorf("%q gives %+v %v", description, slos, problems)
+			}
+		}
+	}
+}
+
 func FuzzRead(f *testing.F) {
 	for _, c := range cases {
 		f.Add([]byte(strings.Replace(c.text, c.old, c.new, 1)))
