@@ -40,29 +40,47 @@ func (t *Table) checkOutages(datesOf func(row int) (start, end time.Time), span 
 	if t.isChosen(installed) || !isFarLonger(span) { // The span bounds every gap, so a usual table is not read again.
 		return
 	}
-	for _, index := range t.unitColumns() {
-		gaps := gapsBetween(t.rowsByValue(index), datesOf)
+	ask := func(groups map[string][]int, unitFlag, evidence string) bool {
+		gaps := gapsBetween(groups, datesOf)
 		if gaps == nil || !isFarLonger(gaps[len(gaps)/2]) {
-			continue
+			return false
 		}
 		end := cmp.Or(t.ends[1], t.ends[0])
 		t.errorf(model.Pos{File: t.File},
-			fmt.Sprintf("If each row is an outage, add `%s %s %s`. If each row is a life, add %s.",
+			fmt.Sprintf("If each row is an outage, add `%s %s%s`. If each row is a life, add %s.",
 				history.ColumnFlag("start", t.header, installed.index), history.ColumnFlag("end", t.header, end.index),
-				history.ColumnFlag("component", t.header, index), t.flag("installed", installed)),
-			"The rows may be outages, and not lives. The same %s recurs, after gaps that are far longer than the rows.",
-			quote(t.header[index]))
-		return
+				unitFlag, t.flag("installed", installed)),
+			"The rows may be outages, and not lives. %s gaps that are far longer than the rows.", evidence)
+		return true
+	}
+	units := t.unitColumns()
+	for _, index := range units {
+		unitFlag := " " + history.ColumnFlag("component", t.header, index)
+		if ask(t.rowsByValue(index), unitFlag, "The same "+quote(t.header[index])+" recurs, after") {
+			return
+		}
+	}
+	if units == nil && t.isSighting() { // All rows may be about one unit.
+		all := make([]int, len(t.lines))
+		for row := range all {
+			all[row] = row
+		}
+		ask(map[string][]int{"": all}, "", "They name no unit, and follow each other after")
 	}
 }
 
+// isSighting reports whether the rows start when something was "first seen". A header such as `installed` speaks of lives.
+func (t *Table) isSighting() bool {
+	return strings.Join(t.columns["installed"].words, "") == "firstseen"
+}
+
 // unitColumns returns the indexes of the columns that may name the units. A plain `id` can also number the outages.
-// A header such as `installed` speaks of lives, so only "first seen" makes a column of unknown meaning suspect.
+// Only a sighting makes a column of unknown meaning suspect.
 func (t *Table) unitColumns() []int {
 	if id := t.columns["id"]; id != nil && !slices.Equal(id.words, []string{"id"}) {
 		return []int{id.index}
 	}
-	isSighting := strings.Join(t.columns["installed"].words, "") == "firstseen"
+	isSighting := t.isSighting()
 	var named, others []int
 	for i, name := range t.header {
 		words := table.Words(name)

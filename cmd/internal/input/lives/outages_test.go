@@ -29,7 +29,7 @@ func TestRecurringUnits(t *testing.T) {
 		{"id", "a", time.Hour, "id"},
 		{"serial", "a", time.Hour, "serial"},
 		{"serial,host", "s#,a", time.Hour, ""},
-		{"model", "a", time.Hour, ""},
+		{"model", "a", 59 * day, ""},
 		{"component", "a", time.Hour, "component"},
 		{"Anlage", "a", time.Hour, "Anlage"},
 	} {
@@ -61,6 +61,28 @@ func TestInstalledUnits(t *testing.T) {
 		}
 		if records, problems := scan(text).Read(Options{}); (records == nil) != isSuspect {
 			t.Errorf("%s gives %v", header, problems)
+		}
+	}
+}
+
+// TestRowsWithoutUnits checks that sightings which name no unit are suspected of being the outages of one.
+func TestRowsWithoutUnits(t *testing.T) {
+	for _, c := range []struct {
+		header, row string // In a row, # is its month.
+		isSuspect   bool
+	}{
+		{"first_seen,last_seen,status", "2025-0#-01 10:00,2025-0#-01 10:14,failed", true},
+		{"model,first_seen,last_seen,status", "a,2025-0#-01 10:00,2025-0#-01 10:14,failed", true},
+		{"first_seen,last_seen,status", "2025-0#-01 10:00,2025-0#-27 10:00,failed", false},
+		{"first_seen,last_seen,status", "2025-0#-01 10:00,2026-0#-01 10:00,failed", false},
+		{"installed,removed,status", "2025-0#-01 10:00,2025-0#-01 10:14,failed", false},
+	} {
+		text := c.header + "\n"
+		for _, month := range []string{"1", "3", "5", "7"} {
+			text += strings.ReplaceAll(c.row, "#", month) + "\n"
+		}
+		if records, problems := scan(text).Read(Options{}); (records == nil) != c.isSuspect {
+			t.Errorf("%+v gives %v", c, problems)
 		}
 	}
 }
