@@ -123,6 +123,13 @@ func TestKeeps(t *testing.T) {
 			"web has 3 replicas in the files, but `x 5` in the model. The model's value was kept.",
 		},
 		{
+			"a lower number",
+			"pod-without-probe x 2",
+			"pod-without-probe x 1",
+			"service web {\n  runs pod-without-probe x 1",
+			"web has 3 replicas in the files, but `x 1` in the model. The model's value was kept.",
+		},
+		{
 			"a param",
 			"pod-without-probe x 2",
 			"pod-without-probe x pods }\nparam pods = 4 service w {",

@@ -1,6 +1,7 @@
 package coupled
 
 import (
+	"fmt"
 	"math"
 	"testing"
 
@@ -60,6 +61,29 @@ func TestSymmetricStandby(t *testing.T) {
 					t.Fatalf("an exchange turns state %q into %q:\n%s", name, got, text)
 				}
 			}
+		}
+	}
+}
+
+// TestSortMovesPhases checks that the phase of a repair stays with its replica, however many replicas there are. An
+// exchange of two replicas must lead back to the same lumped state.
+func TestSortMovesPhases(t *testing.T) {
+	couplings, references := load(t, fmt.Sprintf(`component n { fails every 5d repair lognormal(mean 2h, cv 2) }
+		pool p { 2 of n x %d }
+		crew ops x 1 { repairs p }
+		system all = p`, manyTwins))
+	c, err := Lump(couplings[0], references, markov.Options{MaxStates: 1000}, false)
+	if err != nil || !c.HasPhases() || len(c.Symmetry) != 1 {
+		t.Fatalf("got no symmetric chain with phases, and the error %v", err)
+	}
+	units := c.Symmetry[0]
+	for i, name := range c.States {
+		s := c.State(i)
+		for _, unit := range units[1:] {
+			c.swapUnits(s, units[0], unit)
+		}
+		if got := c.EncodeState(s); got != name {
+			t.Fatalf("a rotation of the replicas turns state %q into %q", name, got)
 		}
 	}
 }

@@ -57,6 +57,7 @@ func TestRecoveriesFollowRespond(t *testing.T) {
 	const draws = 100_000
 	cases := []struct{ fault, settings string }{
 		{fault: "fails every 600d repair 1m", settings: checked},
+		{fault: "hangs every 600d for 1m", settings: checked + " deadline 1m"},
 		{fault: "fails every 600d repair fixed(45s)", settings: checked},
 		{fault: "fails every 600d repair uniform(20s, 2m)", settings: checked},
 		{fault: "fails every 600d repair lognormal(median 40s, p99 2m)", settings: checked},
@@ -207,6 +208,7 @@ func TestDelayErrorCountsOnlyExposedTime(t *testing.T) {
 	}{
 		{zone: "never fails", hours: "hours mon-fri 08:00-08:10", want: 0},
 		{zone: "never fails", hours: "hours mon-fri 08:00-08:20", want: 5 * (1200 - 730.0) / model.Week},
+		{zone: "never fails", hours: "hours sun 23:50-00:10", want: (1200 - 730.0) / model.Week}, // It spans two weeks.
 		{zone: "fails every 10d repair fixed(5d)", want: 2.0 / 3},
 	} {
 		if got := lacking(c.zone, c.hours) / whole; !(math.Abs(got-c.want) <= 1e-3*c.want) {
@@ -238,4 +240,14 @@ func TestToleratedReturn(t *testing.T) {
 			t.Errorf("within %s: got %s %q", limit, v.Status, v.Reason)
 		}
 	}
+}
+
+// TestUndetectedTimeInOverlap has outages only while db is down. Each is then the undetected time of a pod, which exceeds
+// 45 s if both the detection (30 to 60 s) and the fault do.
+func TestUndetectedTimeInOverlap(t *testing.T) {
+	const text = `component pod { fails every 30d repair 1m }
+		component db { fails every 100d repair 100d }
+		service api { runs pod x 2 health check every 30s fall 2 rise 10 }
+		service s { needs api or db }`
+	checkRecovered(t, answer.Limited, text, 45, 1-0.5*math.Exp(-45.0/60), 1e-4, 0.05)
 }
