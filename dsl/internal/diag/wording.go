@@ -107,3 +107,9 @@ func (r *Reporter) WordBefore(at syntax.Position) string {
 	before := bytes.TrimRight(file.Text[:at.Offset], " \t")
 	return string(before[bytes.LastIndexAny(before, " \t\n{")+1:])
 }
+
+// JoinedByAnd reports whether the user wrote `and` instead of a comma between two neighbors in a list.
+func (r *Reporter) JoinedByAnd(left, right syntax.Node) bool {
+	between := syntax.Span{Pos: left.Extent().EndPos, EndPos: right.Extent().Pos}
+	return between.Pos.Offset < between.EndPos.Offset && r.SourceOf(between) == "and"
+}

@@ -22,12 +22,6 @@ func (ck *Checker) warnWording() {
 	}
 }
 
-// joinedByAnd reports whether the user wrote `and` instead of a comma between two neighbors in a list.
-func (ck *Checker) joinedByAnd(left, right syntax.Node) bool {
-	between := syntax.Span{Pos: left.Extent().EndPos, EndPos: right.Extent().Pos}
-	return between.Pos.Offset < between.EndPos.Offset && ck.SourceOf(between) == "and"
-}
-
 // warnAndAmongChoices warns about `needs a and b or c`, which reads like `(a and b) or c` but means `a and (b or c)`.
 func (ck *Checker) warnAndAmongChoices(items []*syntax.Need) {
 	isChoice := func(need *syntax.Need) bool {
@@ -36,7 +30,7 @@ func (ck *Checker) warnAndAmongChoices(items []*syntax.Need) {
 	}
 	for i := 1; i < len(items); i++ {
 		left, right := items[i-1], items[i]
-		if (isChoice(left) || isChoice(right)) && ck.joinedByAnd(left, right) {
+		if (isChoice(left) || isChoice(right)) && ck.JoinedByAnd(left, right) {
 			ck.Report("W170", syntax.Span{Pos: left.Pos, EndPos: right.EndPos},
 				"This requires both `%s` and `%s`, because `and` separates dependencies as a comma does.",
 				syntax.Written(left.X), syntax.Written(right.X)).
@@ -68,7 +62,7 @@ func (ck *Checker) warnAndInAlternatives(x syntax.Expr) {
 	}
 	for i := 1; i < len(items); i++ {
 		left, right := items[i-1], items[i]
-		if ck.joinedByAnd(left, right) {
+		if ck.JoinedByAnd(left, right) {
 			ck.Report("W170", syntax.Span{Pos: left.Extent().Pos, EndPos: right.Extent().EndPos},
 				"`%s` and `%s` count as separate members, because `and` separates the items of a list.",
 				syntax.Written(left), syntax.Written(right)).
@@ -93,7 +87,7 @@ func (ck *Checker) takeAndBeforeComma(x syntax.Expr) bool {
 	}
 	var runs [][]syntax.Expr // the items between two commas
 	for i, item := range items {
-		if i == 0 || !ck.joinedByAnd(items[i-1], item) {
+		if i == 0 || !ck.JoinedByAnd(items[i-1], item) {
 			runs = append(runs, nil)
 		}
 		runs[len(runs)-1] = append(runs[len(runs)-1], item)

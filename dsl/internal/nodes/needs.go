@@ -25,6 +25,7 @@ func (b *Builder) groupNeeds(items []*syntax.Need) []*syntax.Need {
 		need, length := items[0], 1
 		if len(items) > 1 && b.startsBareList(need) {
 			need, length = mergeBareList(items)
+			b.checkBareList(items, length)
 		}
 		list = append(list, need)
 		items = items[length:]
@@ -59,6 +60,25 @@ func mergeBareList(items []*syntax.Need) (merged *syntax.Need, length int) {
 	whole.Span.Pos = first.Span.Pos
 	whole.X = group
 	return &whole, len(group.List)
+}
+
+// checkBareList reports an error if the list in the first length items may end elsewhere, as in `any of a and b, c` and
+// `any of a, b or c`.
+func (b *Builder) checkBareList(items []*syntax.Need, length int) {
+	first := items[0]
+	if first.X.(*syntax.Members).Word == "all" {
+		return
+	}
+	for i := 1; i < len(items) && i <= length; i++ {
+		left, right := items[i-1], items[i]
+		isAndBeforeComma := i < length-1 && b.JoinedByAnd(left, right) && !b.JoinedByAnd(right, items[i+1])
+		choice, isGroup := right.X.(*syntax.Members)
+		if isAndBeforeComma || isGroup && choice.Form == syntax.Or && !inspect.HasOptions(left) {
+			b.Report("E024", syntax.Span{Pos: first.Pos, EndPos: right.EndPos}, "It is unclear where this list of alternatives ends.").
+				Help("Add parentheses. `any of (a, b, c)` needs one of three, and `any of (a, b), c` always needs `c`.")
+			return
+		}
+	}
 }
 
 // namesOneMember reports whether ref names one thing, as opposed to an array or a group whose members `k of` can count.
