@@ -87,6 +87,77 @@ func TestShortcutsHoldRightValues(t *testing.T) {
 	}
 }
 
+// TestSoftCallersOfShortcuts checks that a shortcut without a range leaves open how long its soft callers are degraded,
+// and nothing else about them.
+func TestSoftCallersOfShortcuts(t *testing.T) {
+	for t, name := range modeltest.Rows(t, 1, unboundedShortcuts) {
+		m := readShortcutModel(t, filepath.Join(shortcutFolder, name+".nines"))
+		m.text += "service caller { fails every 1y repair 1h  optional " + m.service + " }\n"
+		for requirement, want := range map[string]string{"degraded <= 50%": "undecided", "availability >= 99.9%": "pass"} {
+			if got := m.verdict(t, "require caller."+requirement); got != want {
+				t.Errorf("%s: `%s` has the verdict %q, want %q", name, requirement, got, want)
+			}
+		}
+		m.service = "caller"
+		m.measure = model.Degraded
+		if v := m.eval(t, m.written(t, "")); v.Method == "exact" || v.NoteCode != "N230" {
+			t.Errorf("%s: got %v, want the mark N230 of a simplified model", name, v)
+		}
+	}
+}
+
+// TestSoftCallerOfEstimatedShortcut checks that the range of a soft dependency carries over to the time degraded.
+func TestSoftCallerOfEstimatedShortcut(t *testing.T) {
+	m := readShortcutModel(t, filepath.Join(shortcutFolder, "unapplied-wait.nines"))
+	m.text += "component vm { never fails }\nservice caller { needs vm  optional s }\n"
+	m.service = "caller"
+	m.measure = model.Degraded
+	if v := m.eval(t, m.written(t, "")); v.NoteCode == "N230" || !v.holds(m.right) {
+		t.Errorf("got %v, want a range that holds %g", v, m.right)
+	}
+	for limit, want := range map[float64]string{0.001: "fail", 0.005: "undecided", 0.02: "pass"} {
+		if got := m.verdict(t, m.requirement("<=", limit)); got != want {
+			t.Errorf("a limit of %g has the verdict %q, want %q", limit, got, want)
+		}
+	}
+}
+
+// TestThresholdAboveManyCopies has a failover that depends on the share of failed requests at each moment. With u cells
+// up and l of them failing half of their requests, s loses at least the mean of l / 4u over l <= 0.3 u, which is 1.59%.
+// Uneven routes give 1.3%. No part is left in the best case of east.
+func TestThresholdAboveManyCopies(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	m := shortcutModel{name: "copies", text: `component psp { fails every 9h repair 1h }
+		service cell { fails every 1h repair 1h  needs psp x 1 hits 50% }
+		service east { runs cell x 11  up at 85% }
+		service west { never fails }
+		service s { runs 1 of (east, west) detect 1s }
+		`}
+	if got := m.verdict(t, "require s.unavailability <= 1.5%"); got != "undecided" {
+		t.Errorf("got the verdict %q", got)
+	}
+}
+
+// TestMisroutedRequestsUseNoCapacity has a member that is down for a tenth of the time. The other one then serves half
+// of the requests, both before and after the failover.
+func TestMisroutedRequestsUseNoCapacity(t *testing.T) {
+	var texts []string
+	for _, failure := range []string{"every 9h repair fixed(1h)", "silent every 9h detect fixed(59m) repair fixed(1m)"} {
+		for _, c := range [][2]string{{"50 rps", "needs web"}, {"50%", "needs web"}, {"50 rps", "runs 1 of (a, b)"}} {
+			texts = append(texts, fmt.Sprintf(`component a { fails %s  capacity %s }
+				component b { never fails  capacity %[2]s }
+				pool web { a, b }
+				service s { demand 100 rps  %s detect 30m }`, failure, c[0], c[1]))
+		}
+	}
+	for t, text := range modeltest.Rows(t, 1, texts) {
+		m := shortcutModel{name: "pool", text: text, service: "s", measure: model.Unavailability}
+		if v := m.eval(t, m.written(t, "")); v.Method == "approximate" || math.Abs(v.Value/0.05-1) > 0.02 {
+			t.Errorf("%s\ngot %v, want 0.05", text, v)
+		}
+	}
+}
+
 func readShortcutModel(t *testing.T, file string) shortcutModel {
 	t.Helper()
 	m := shortcutModel{name: strings.TrimSuffix(filepath.Base(file), ".nines"), text: read(t, file)}
@@ -131,12 +202,18 @@ func (m shortcutModel) requirement(operator string, limit float64) string {
 	return fmt.Sprintf("require %s.%s %s %s", m.service, m.measure, operator, amount)
 }
 
-// verdict adds statements with one requirement to m, and returns the status that `check` gives it.
-func (m shortcutModel) verdict(t *testing.T, statements string) string {
+// written returns a file that holds m and some further statements.
+func (m shortcutModel) written(t *testing.T, statements string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), m.name+".nines")
 	writeTestFile(t, file, m.text+statements+"\n")
-	_, stdout, stderr := run("check", file, "--format", "json")
+	return file
+}
+
+// verdict adds statements with one requirement to m, and returns the status that `check` gives it.
+func (m shortcutModel) verdict(t *testing.T, statements string) string {
+	t.Helper()
+	_, stdout, stderr := run("check", m.written(t, statements), "--format", "json")
 	var answer struct{ Requirements []struct{ Status string } }
 	if err := json.Unmarshal([]byte(stdout), &answer); err != nil || len(answer.Requirements) != 1 {
 		t.Fatalf("%s with `%s`: want one verdict, got JSON error %v:\n%s%s", m.name, statements, err, stdout, stderr)

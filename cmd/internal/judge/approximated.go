@@ -14,6 +14,7 @@ type ErrorBasis struct {
 
 // Qualified returns v, a value of r.Target, as a value of the model that the user wrote.
 func Qualified(r ErrorBasis, v model.Value) model.Value {
+	r.Target = r.Target.For(v.Measure)
 	if !r.Target.Approximated || !v.Measure.DependsOnRequests() {
 		return v
 	}

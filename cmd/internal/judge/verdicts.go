@@ -11,7 +11,8 @@ import (
 // it. It also qualifies its value. Settling a verdict again changes nothing.
 func Settle(sys *model.System, basis ErrorBasis, v *model.Verdict) {
 	q := v.Requirement
-	t := &sys.Targets[q.Target]
+	t := targetOf(sys, q)
+	basis.Target = basis.Target.For(q.Measure)
 	isByChance := v.Wanted > 0 // The value then does not decide, and each sample has been settled by itself.
 	if IsApproximated(sys, v) && !isBetweenCases(t, measureOf(q)) {
 		value, known := widenVerdict(basis, *v)
@@ -115,8 +116,7 @@ func widenVerdict(basis ErrorBasis, v model.Verdict) (_ model.Value, known bool)
 
 // IsApproximated reports whether an approximation of the compiler can change the value of v.
 func IsApproximated(sys *model.System, v *model.Verdict) bool {
-	t := &sys.Targets[v.Requirement.Target]
-	return v.Value != nil && canChange(sys, t, v.Requirement)
+	return v.Value != nil && canChange(sys, targetOf(sys, v.Requirement), v.Requirement)
 }
 
 // LacksBasis reports whether Settle needs the steady-state results of the target to bound the error of the verdict

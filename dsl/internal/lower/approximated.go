@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"maps"
 	"slices"
 
 	"nines/dsl/internal/walk"
@@ -77,6 +78,49 @@ func (l *Graph) MarkApproximatedTargets() {
 	l.markAveragedLatencies()
 	l.markTimingErrors()
 	l.markAveragedErrors()
+	l.markSoftCallers()
+}
+
+// markSoftCallers passes the errors of the targets on to their soft callers. It does the same for each shortcut without an
+// estimate of its error, whose node need not belong to any target.
+func (l *Graph) markSoftCallers() {
+	errors := map[int]model.SoftError{} // by node
+	for _, t := range l.sys.Targets {
+		e := model.SoftError{Why: t.Approximation, Known: t.Error.Known, Time: t.Error.Added.Time + t.Error.Omitted.Time}
+		if t.Approximates(model.TimeUp) && (!e.Known || e.Time > 0) {
+			errors[t.Node] = e
+		}
+	}
+	for _, taken := range l.Taken {
+		if cases := shortcuts[taken.Shortcut]; cases.best > estimated || cases.worst == unknown {
+			errors[taken.Node] = model.SoftError{Why: taken.Why()}
+		}
+	}
+	if len(errors) == 0 {
+		return
+	}
+	nodes := slices.Sorted(maps.Keys(errors))
+	for i := range l.sys.Targets {
+		t := &l.sys.Targets[i]
+		var used []int
+		for node, isBelow := range l.sys.Below(t.Node) {
+			if isBelow {
+				used = append(used, l.sys.Nodes[node].Uses...)
+			}
+		}
+		isUsed := l.sys.Below(used...)
+		for _, node := range nodes {
+			if !isUsed[node] {
+				continue
+			}
+			e := errors[node]
+			if earlier := t.DegradedBy; earlier != nil {
+				e.Known = e.Known && earlier.Known
+				e.Time += earlier.Time
+			}
+			t.DegradedBy = &e
+		}
+	}
 }
 
 // A timingError limits the harm that a target gains or lacks because some events have only the right mean times.

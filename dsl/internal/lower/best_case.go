@@ -60,7 +60,25 @@ func (l *Graph) BestCase() *model.System {
 	for i := range best.Targets {
 		best.Targets[i].Node = replaced(best.Targets[i].Node)
 	}
+	removeEmptyStandbys(&best)
 	return &best
+}
+
+// removeEmptyStandbys replaces each standby that has no parts left by a gate. The solver finds the state of a standby
+// through its parts, and without any it never fails over.
+func removeEmptyStandbys(sys *model.System) {
+	hard := sys.Hard()
+	for node, n := range sys.Nodes {
+		if n.Kind != model.Standby || len(hard.Inside(node)) > 0 {
+			continue
+		}
+		members := n.Children
+		if n.IsRoute() {
+			members = members[:1]
+		}
+		sys.Nodes[node] = KOfN(1, members)
+		sys.Nodes[node].Pos = n.Pos
+	}
 }
 
 // loadsTouchedBy returns, by original node, the capacities that are below the given nodes, or whose load depends on one

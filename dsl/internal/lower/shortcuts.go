@@ -43,6 +43,7 @@ const (
 const (
 	overloadedStandby Shortcut = "overloaded-standby"
 	largeFailover     Shortcut = "large-failover"
+	sharedFailover    Shortcut = "shared-failover"
 	longList          Shortcut = "long-list"
 	manyCopies        Shortcut = "many-copies"
 	manyAttempts      Shortcut = "many-attempts"
@@ -105,6 +106,7 @@ var shortcuts = map[Shortcut]struct {
 
 	overloadedStandby: {why: model.SimplifiedRequests, best: flawless, worst: asCompiled},
 	largeFailover:     {why: model.SimplifiedRequests, best: asCompiled, worst: recompiled},
+	sharedFailover:    {why: model.SimplifiedRequests, best: recompiled, worst: recompiled},
 	longList:          {why: model.SimplifiedRequests, best: flawless, worst: unknown},
 	manyCopies:        {why: model.UnevenRoutes, best: estimated, worst: unknown},
 	manyAttempts:      {why: model.SimplifiedRequests, best: flawless, worst: unknown},
