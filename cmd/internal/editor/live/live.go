@@ -84,14 +84,13 @@ type Service struct {
 // An evaluation is the work on one Request.
 type evaluation struct {
 	Request
-	analysis           *analyze.Analyzer
-	sys                *model.System
-	results            []model.Result
-	verdicts           []model.Verdict
-	shown              *model.Result      // the element of results that the summary is about
-	notes              []model.Diagnostic // from loading and solving the model
-	requirementValues  []summary.Shown    // the values that appear beside the requirements
-	showsMissedWindows bool               // a requirement says how often its SLO is missed
+	analysis          *analyze.Analyzer
+	sys               *model.System
+	results           []model.Result
+	verdicts          []model.Verdict
+	shown             *model.Result      // the element of results that the summary is about
+	notes             []model.Diagnostic // from loading and solving the model
+	requirementValues []summary.Shown    // the values that appear beside the requirements
 }
 
 // analysis compiles the model and returns its analysis, which has no System if the model has errors. If typing is set,

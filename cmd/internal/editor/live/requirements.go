@@ -39,7 +39,7 @@ func (e *evaluation) requirements(verdicts []model.Verdict, risks []summary.Risk
 		missed := riskLines(risks, target.Name, &v)
 		if missed != nil {
 			word = row.WordBesideWindows()
-			e.showsMissedWindows = true
+			e.requirementValues = append(e.requirementValues, summary.WindowShare())
 		}
 		list = append(list, Requirement{
 			Place:   placeOf(e.File, q.Pos),

@@ -91,9 +91,7 @@ func (e *evaluation) summarize(ctx context.Context, pending bool) *Summary {
 	}
 
 	values := slices.Concat(text.Shown, e.requirementValues, amounts)
-	accuracy := summary.AccuracyOf(values)
-	accuracy.MissedWindows = e.showsMissedWindows
-	s.Legend = accuracy.Sentences()
+	s.Legend = summary.AccuracyOf(values).Sentences()
 	if !pending {
 		s.Legend = strings.TrimSpace(s.Legend + " " + loss.Remark())
 	}

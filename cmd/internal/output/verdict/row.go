@@ -55,10 +55,16 @@ func (r Row) Word() string {
 	return StatusWord(r.Status)
 }
 
+// MetOnAverage is the verdict on a met SLO in an output that also says how often a window misses it.
+const MetOnAverage = "met on average"
+
+// IsMetOnAverage reports whether the requirement limits the average downtime, and is safely met.
+func (r Row) IsMetOnAverage() bool { return r.Status == model.Pass && !r.AtRisk() && r.Downtime != nil }
+
 // WordBesideWindows is like Word, for an output that also says how often a window misses the SLO.
 func (r Row) WordBesideWindows() string {
-	if r.Status == model.Pass && !r.AtRisk() && r.Downtime != nil {
-		return "met on average"
+	if r.IsMetOnAverage() {
+		return MetOnAverage
 	}
 	return r.Word()
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -22,9 +23,8 @@ type Accuracy struct {
 	Simulated  []Shown // the values that come from a simulation
 	Intervals  []Shown // the simulated values that are written with their confidence interval
 
-	MissedWindows bool // the output also says how often an SLO is missed; see Risk.Brief
-
-	downtime *downtimeAccuracy // nil if the output does not start with an availability
+	hasWindowShare bool              // see WindowShare
+	downtime       *downtimeAccuracy // nil if the output does not start with an availability
 }
 
 // A downtimeAccuracy says how exact the answer of an output is: the availability and downtime of its first service.
@@ -101,7 +101,8 @@ func toWithin(simulated bool, percent int) string {
 
 // AccuracyOf returns the accuracy of an output that shows the given values, the answer first.
 func AccuracyOf(shown []Shown) Accuracy {
-	var a Accuracy
+	a := Accuracy{hasWindowShare: slices.Contains(shown, WindowShare())}
+	shown = lists.Filter(shown, func(v Shown) bool { return !v.isWindowShare })
 	simulated := map[string]bool{} // the services that have a quiet simulated value
 	for _, v := range shown {
 		if v.isSimulated() && !v.Derived && v.Form() == quantity.Quiet {
@@ -173,7 +174,7 @@ func (a Accuracy) unmarked() string {
 // "downtime simulated to within 1 %, other values 6 % unless marked". It is "" if no value is shown.
 func (a Accuracy) Phrase() string {
 	switch unmarked := a.unmarked(); {
-	case unmarked != "" && a.HasMarks():
+	case unmarked != "" && (a.HasMarks() || a.hasWindowShare):
 		return unmarked + " unless marked"
 	case unmarked != "":
 		return unmarked
@@ -193,11 +194,10 @@ func (a Accuracy) Phrase() string {
 func (a Accuracy) Sentences() string {
 	var sentences []string
 	if a.Within > 0 || a.Exact {
-		phrase := a.Phrase()
-		if a.MissedWindows {
-			phrase += ", but the share of missed windows is an estimate"
-		}
-		sentences = append(sentences, strings.ToUpper(phrase[:1])+phrase[1:]+".")
+		sentences = append(sentences, UpperFirst(a.Phrase())+".")
+	}
+	if a.hasWindowShare {
+		sentences = append(sentences, "The share of missed windows is simulated.")
 	}
 	if a.Approximate {
 		sentences = append(sentences, quantity.ApproxSign+" marks an approximate value.")

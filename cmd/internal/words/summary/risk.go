@@ -53,9 +53,9 @@ func (r *Risk) Result() model.Result {
 // notableUnpaged is the least share of the error budget that burns with no page which a brief output mentions.
 const notableUnpaged = 0.01
 
-// Lines returns the lines to show below the SLO. They say themselves that they are simulated and how precise they are,
-// so the header of an output need not cover them. If the verdict on the SLO already shows a simulated share of
-// windows, set showsWindows to leave out a second estimate.
+// Lines returns the lines to show below the SLO. They say themselves that they are simulated and how precise they are;
+// see WindowShare. If the verdict on the SLO already shows a simulated share of windows, set showsWindows to leave out a
+// second estimate.
 func (r *Risk) Lines(detail quantity.Detail, showsWindows bool) []string {
 	result := r.Result()
 	missed, known := result.Find(model.WindowMiss)

@@ -34,7 +34,13 @@ type Shown struct {
 	Detail  quantity.Detail // how the output writes the value
 	Derived bool            // the value was calculated from another value that is shown; see quantity.Derived
 	Pos     model.Pos       // of the requirement that shows the value, if any
+
+	isWindowShare bool // see WindowShare
 }
+
+// WindowShare stands for a simulated share of windows in words, as in "about 15 % of months". The words give its
+// precision, so the [Accuracy] of an output does not cover it.
+func WindowShare() Shown { return Shown{Derived: true, isWindowShare: true} }
 
 // Form returns the form in which the value is written.
 func (v Shown) Form() quantity.Form { return v.Detail.FormOf(v.Value) }

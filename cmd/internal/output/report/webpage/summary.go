@@ -25,11 +25,10 @@ type firstScreen struct {
 	Panels     []block        // the causes and the fixes side by side, and the chart of a comparison
 	Footnote   string
 
-	shown         []summary.Shown // the values that appear, which determine the footnote
-	measure       model.Measure   // that the summary of the leading service is about; "" if no service leads
-	providers     string          // see providerSentence
-	approximate   bool            // something other than the shown values is approximate
-	missedWindows bool            // the conclusion says how often the SLO is missed
+	shown       []summary.Shown // the values that appear, which determine the footnote
+	measure     model.Measure   // that the summary of the leading service is about; "" if no service leads
+	providers   string          // see providerSentence
+	approximate bool            // something other than the shown values is approximate
 }
 
 // A tile shows one key number.
@@ -74,7 +73,6 @@ func (v *pageData) firstScreen() firstScreen {
 	s.Caveat = summary.CaveatOf(v.Answer.Diagnostics, services...)
 	accuracy := summary.AccuracyOf(s.shown)
 	accuracy.Approximate = accuracy.Approximate || s.approximate
-	accuracy.MissedWindows = s.missedWindows
 	s.Footnote = strings.TrimSpace(notice + " " + accuracy.Sentences())
 	return s
 }
