@@ -210,6 +210,63 @@ func (t *trial) testSliderOfCount() error {
 		func() error { return t.expectModel(with("4 of web x 4")) })
 }
 
+// testSliderOfTimeout checks that a timeout stops at the largest delay of a synchronous network.
+func (t *trial) testSliderOfTimeout() error {
+	const before = `domain zone[2] { never fails }
+component pg { fails every 60d repair 30m }
+network lan { nodes zone  delay uniform(1ms, 2s)  timing synchronous 2s }
+detector watch { heartbeat 1s timeout 5s over lan }
+standby db { pg x 2 in zone detect watch switch 1s fenced }
+service shop { needs db }
+`
+	return t.runSteps("timeout",
+		t.allowDelays,
+		func() error { return t.watch(before) },
+		func() error { return t.hold("sliders") },
+		func() error { return t.typeText("#") },
+		func() error { return t.drag("watch: timeout", -99) },
+		func() error { return t.release("sliders") },
+		func() error { return t.expectModel(strings.Replace(before, "5s", "2s", 1) + "#") })
+}
+
+// testWaitingSlider checks that a move which waits for the engine can be saved, and is one step to undo.
+func (t *trial) testWaitingSlider() error {
+	return t.runSteps("waits",
+		t.allowDelays,
+		func() error { return t.watch(model) },
+		func() error { return t.hold("answer") },
+		func() error { return t.typeText("#1" + saveKeys) },
+		func() error { return t.expectAsksToLeave(false) },
+		func() error { return t.dragToMaximum("web: repair") },
+		func() error { return t.press("Undo") },
+		func() error { return t.expectAsksToLeave(false) },
+		func() error { return t.expectModel(model + "#1") },
+		func() error { return t.dragToMaximum("db: repair") },
+		func() error { return t.press("Save") },
+		func() error { return t.release("answer") },
+		func() error { return t.expectFile("shop.nines", strings.Replace(model, "25m", "4h", 1)+"#1") })
+}
+
+// testFocusedSlider goes to a slider before the answer to some typing has arrived. The slider must keep the focus.
+func (t *trial) testFocusedSlider() error {
+	const focus = `document.querySelector('#params input[aria-label="db: repair"]').focus()`
+	focused := func() (label string, err error) {
+		err = t.run(`return String(document.activeElement.ariaLabel)`, &label)
+		return label, err
+	}
+	steps := []func() error{t.allowDelays, func() error { return t.watch(model) }}
+	for _, typed := range []string{"#\n", "param spare = 1h\n"} {
+		steps = append(steps,
+			func() error { return t.hold("answer") },
+			func() error { return t.typeText(toEnd + typed) },
+			func() error { return t.run(focus, nil) },
+			func() error { return t.release("answer") },
+			t.expectCurrent,
+			func() error { return wait("the focus", "db: repair", focused) })
+	}
+	return t.runSteps("focus", steps...)
+}
+
 // expectLastStop waits until the slider with the given label ends at a value.
 func (t *trial) expectLastStop(label, want string) error {
 	const last = `return "«" + [...sliders.values()].find(s => s.input.ariaLabel === arguments[0])?.stops.at(-1).value + "»"`

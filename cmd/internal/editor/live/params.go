@@ -10,21 +10,22 @@ import (
 // A Param is a quantity in the model that gets a slider. It is the value of a `param`, or any other input.
 type Param struct {
 	Place
-	Name     string  `json:"name"` // "undo", "db: repair"
-	Stops    []Stop  `json:"stops"`
-	At       int     `json:"at"`       // the index of the stop that the model has
-	Keyword  string  `json:"keyword"`  // the word that introduces the number, such as "repair"; "" for a param
-	Declared bool    `json:"declared"` // it is the value of a `param` statement
-	IsCount  bool    `json:"isCount"`  // other numbers may rule out some of its stops; see SlidersOf
-	Share    float64 `json:"share"`    // of the downtime, plus 1 for a param; the page lists the largest first
+	Name      string  `json:"name"` // "undo", "db: repair"
+	Stops     []Stop  `json:"stops"`
+	At        int     `json:"at"`        // the index of the stop that the model has
+	Keyword   string  `json:"keyword"`   // the word that introduces the number, such as "repair"; "" for a param
+	Declared  bool    `json:"declared"`  // it is the value of a `param` statement
+	IsLimited bool    `json:"isLimited"` // other numbers may rule out some of its stops; see SlidersOf
+	Share     float64 `json:"share"`     // of the downtime, plus 1 for a param; the page lists the largest first
 
 	statement model.Pos // of the statement that contains the number
 }
 
 // A Stop is one position of a slider.
 type Stop struct {
-	Value string `json:"value"` // "2h"
-	Text  string `json:"text"`  // replaces the whole quantity: "2h (1h to 6h)"
+	Number float64 `json:"number"` // grows from each stop to the next
+	Value  string  `json:"value"`  // "2h"
+	Text   string  `json:"text"`   // replaces the whole quantity: "2h (1h to 6h)"
 }
 
 // maxParams is the largest number of sliders.
@@ -59,7 +60,7 @@ func findParams(statements []syntax.Statement, text []byte) (params []Param, mor
 			At:        at,
 			Keyword:   in.Keyword,
 			Declared:  i < len(declared),
-			IsCount:   isCount(in),
+			IsLimited: isLimited(in),
 			statement: in.Statement.Extent().ModelPos(),
 		})
 	}
@@ -81,6 +82,15 @@ func isAdjustable(in syntax.Input) bool {
 		return false
 	}
 	return true
+}
+
+// isLimited reports whether an input must agree with other numbers, as a count or the timeout of a detector must.
+func isLimited(in syntax.Input) bool {
+	switch in.Statement.(type) {
+	case *syntax.Network, *syntax.Detector:
+		return true
+	}
+	return isCount(in)
 }
 
 // paramName names an input after its statement and its label, as in "db: repair".

@@ -110,7 +110,7 @@ func TestStops(t *testing.T) {
 			t.Errorf("%s: got %s to %s", test.text, first, last)
 		}
 	}
-	if rate := paramsOf("param t = 3 per week")[0]; rate.Stops[0] != (Stop{Value: "0.3/w", Text: "0.3 per week"}) {
+	if rate := paramsOf("param t = 3 per week")[0]; rate.Stops[0].Value != "0.3/w" || rate.Stops[0].Text != "0.3 per week" {
 		t.Errorf("got %+v", rate)
 	}
 	for _, value := range []string{"1h (low to 2h)", "mon-fri 08:00-18:00", "1e99y", "100% - 1%"} {
@@ -152,7 +152,7 @@ func TestSlidersOfExamples(t *testing.T) {
 		}
 		var parser dsl.Parser
 		for _, p := range paramsOf(string(text)) {
-			if p.IsCount {
+			if p.IsLimited {
 				continue
 			}
 			for _, stop := range []Stop{p.Stops[0], p.Stops[len(p.Stops)-1]} {
@@ -168,7 +168,7 @@ func TestSlidersOfExamples(t *testing.T) {
 			}
 		}
 	}
-	if tried == 0 || invalid*20 > tried {
+	if tried == 0 || invalid > 0 {
 		t.Errorf("%d of %d models are invalid", invalid, tried)
 	}
 }

@@ -10,13 +10,13 @@ import (
 	"nines/model"
 )
 
-// Sliders has the same params as the Answer for a model, but each count has only the stops that keep the model valid.
+// Sliders has the same params as the Answer for a model, but the limited ones have only the stops that keep it valid.
 type Sliders struct {
 	Params []Param `json:"params"`
 }
 
-// SlidersOf compiles a model a few times for each count, which is too slow for the first answer. It assumes that the
-// valid values of a count have no gaps. If the model has errors or ctx ends, the remaining counts keep all their stops.
+// SlidersOf compiles a model a few times for each limited param, which is too slow for the first answer. It assumes that
+// the valid values have no gaps. If the model has errors or ctx ends, the remaining params keep all their stops.
 func SlidersOf(ctx context.Context, request Request) (s Sliders) {
 	var fault error // The page keeps working with the stops that are left.
 	defer model.Catch(&fault)
@@ -30,7 +30,7 @@ func SlidersOf(ctx context.Context, request Request) (s Sliders) {
 	}
 	hasInvalidRequirement := compiled.PromoteErrors(diagnostics)
 	for i, p := range s.Params {
-		if !p.IsCount {
+		if !p.IsLimited {
 			continue
 		}
 		at := model.Pos{Line: p.Line, Column: p.Column, EndLine: p.EndLine, EndColumn: p.EndColumn}

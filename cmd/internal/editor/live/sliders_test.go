@@ -24,7 +24,7 @@ func TestValidCounts(t *testing.T) {
 	} {
 		var got []string
 		for _, p := range SlidersOf(t.Context(), request(pod+text)).Params {
-			if p.IsCount {
+			if p.IsLimited {
 				got = append(got, p.Stops[0].Text+"-"+p.Stops[len(p.Stops)-1].Text)
 			}
 		}
@@ -53,16 +53,16 @@ func TestSlidersAfterTimeout(t *testing.T) {
 	}
 }
 
-// A count keeps exactly the stops with which the model compiles.
+// A limited param keeps exactly the stops with which the model compiles.
 func TestCountsOfExamples(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
-	for _, name := range []string{"webshop", "store", "erasure-coding", "byzantine", "common-cause", "partition"} {
+	for _, name := range []string{"webshop", "store", "erasure-coding", "byzantine", "common-cause", "partition", "timing"} {
 		text := example(t, name)
 		trimmed := SlidersOf(t.Context(), request(text)).Params
 		var parser dsl.Parser
 		for i, p := range paramsOf(text) {
 			want := slices.DeleteFunc(slices.Clone(p.Stops), func(stop Stop) bool {
-				if !p.IsCount {
+				if !p.IsLimited {
 					return false
 				}
 				sys, _ := parser.Parse("m", []byte(edited(text, Edit{Place: p.Place, Text: stop.Text}))).Load(dsl.Options{})

@@ -49,9 +49,13 @@ func stopsOf(in syntax.Input, text []byte) (stops []Stop, at int) {
 	for _, x := range values {
 		if x == lead.value {
 			at = len(stops)
-			stops = append(stops, Stop{Value: sourceOf(lead.Span, text) + lead.period, Text: sourceOf(in.Value.Extent(), text)})
+			stops = append(stops, Stop{
+				Number: x,
+				Value:  sourceOf(lead.Span, text) + lead.period,
+				Text:   sourceOf(in.Value.Extent(), text),
+			})
 		} else if moved, ok := move(in.Value.Extent(), literals, x, text); ok {
-			stops = append(stops, Stop{Value: lead.write(x) + lead.period, Text: moved})
+			stops = append(stops, Stop{Number: x, Value: lead.write(x) + lead.period, Text: moved})
 		}
 	}
 	return stops, at

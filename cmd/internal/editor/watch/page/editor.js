@@ -20,14 +20,21 @@ function change(value, partOf = null) {
 // travel undoes or redoes a change. It moves a step from one list to the other.
 function travel(from, to) {
   if (!from.length) return
-  cancelWaiting()
   to.push(version.text)
   gesture = null
   display(from.pop(), true)
 }
 
-const undo = () => travel(undoSteps, redoSteps)
-const redo = () => travel(redoSteps, undoSteps)
+// The changes that wait for the engine are the latest, so they are undone first, and leave nothing to redo.
+const undo = () => (hasWaiting() ? cancelWaiting() : travel(undoSteps, redoSteps))
+const redo = () => hasWaiting() || travel(redoSteps, undoSteps)
+
+// showButtons enables the buttons that have something to do.
+function showButtons() {
+  $("undo").disabled = !undoSteps.length && !hasWaiting()
+  $("redo").disabled = !redoSteps.length || hasWaiting()
+  $("save").disabled = !hasUnsaved()
+}
 
 // display puts value into the editor and evaluates it. If it is a step of its own, the cursor goes to its end.
 function display(value, isStep) {
@@ -39,10 +46,9 @@ function display(value, isStep) {
   if (old !== value) {
     text.setRangeText(value.slice(start, value.length - rest), start, old.length - rest, isStep ? "end" : "preserve")
   }
-  $("undo").disabled = !undoSteps.length
-  $("redo").disabled = !redoSteps.length
   renew()
   keeper.changed()
+  showButtons()
   if (isStep) scrollEditorTo(value.slice(0, start).split("\n").length)
 }
 
@@ -107,6 +113,7 @@ function afterWaiting(task) {
 }
 
 function finishWaiting(isCanceled = false) {
+  showButtons()
   if (!hasWaiting()) followers.splice(0).forEach(task => task(isCanceled))
 }
 
@@ -192,6 +199,7 @@ const additions = [] // the names of the buttons that wait for an answer
 function add(name) {
   additions.push(name)
   addWaiting()
+  showButtons()
 }
 
 function addWaiting() {

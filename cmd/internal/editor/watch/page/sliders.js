@@ -2,22 +2,23 @@
 "use strict"
 
 // A slider has its elements, its stops, the index `at` of the stop that the model has, and the range of that text.
-// `moved` is the version that its last move made. The stops of a count are known to be valid for the version `checked`.
+// `moved` is the version that its last move made. Other numbers may rule out some stops of a limited slider, such as a
+// count. Its stops are known to be valid for the version `checked`.
 let sliders = new Map() // by name
 let slidersText = null // the model that the ranges refer to
 let slidersVersion = null // the version of the page with that model
 
 // showParams updates the sliders from an answer. The params come first, and then the numbers that cause the most
-// downtime. A slider that the user is moving keeps its stops and its place in the list. A count keeps its stops until
-// they have been checked.
+// downtime. A slider that the user is moving keeps its stops and its place in the list. A limited one keeps its stops
+// until they have been checked.
 function showParams({ params, moreParams, text: source }) {
   const old = sliders
   const places = ranges(source, params)
   sliders = new Map(params.map((p, i) => {
     const namesakes = params.filter(other => other.name === p.name)
     const key = `${p.name} ${namesakes.indexOf(p)} of ${namesakes.length}`
-    const slider = Object.assign(old.get(key) ?? newSlider(p), places[i], { share: p.share, isCount: p.isCount })
-    const keepsStops = slider.moved === version || isWaiting(slider) || p.isCount
+    const slider = Object.assign(old.get(key) ?? newSlider(p), places[i], { share: p.share, isLimited: p.isLimited })
+    const keepsStops = slider.moved === version || isWaiting(slider) || p.isLimited
     if (!keepsStops || slider.stops?.[slider.at].text !== p.stops[p.at].text) {
       setStops(slider, p)
       slider.checked = null
@@ -26,35 +27,38 @@ function showParams({ params, moreParams, text: source }) {
   }))
   const areSame = sliders.size === old.size && [...sliders.keys()].every(key => old.has(key))
   const all = [...sliders.values()]
-  if (!areSame || slidersVersion?.text !== version.text && !all.some(isWaiting)) {
+  const focused = all.find(slider => slider.input === document.activeElement)
+  if (!areSame || slidersVersion?.text !== version.text && !focused && !all.some(isWaiting)) {
     const labels = all.toSorted((a, b) => b.share - a.share).map(slider => slider.label)
     fill("params", collapsed(labels, Math.max(8, params.filter(p => p.declared).length), "slider"))
+    focused?.label.closest("details")?.toggleAttribute("open", true)
+    focused?.input.focus({ preventScroll: true })
   }
   $("more").hidden = !moreParams
   slidersText = source
   slidersVersion = version
   checking.drop()
-  if (good !== answer) showCounts(params)
+  if (good !== answer) showChecked(params)
   else if (all.some(isUnchecked)) checking.start()
   all.forEach(move)
 }
 
-const isUnchecked = slider => slider.isCount && slider.checked !== version
+const isUnchecked = slider => slider.isLimited && slider.checked !== version
 
-// checking requests the stops of the counts that keep the model valid. If that fails, they get all their stops.
+// checking requests the stops that keep the model valid. If that fails, the limited sliders get all their stops.
 const checking = whenIdle("sliders", ({ params }) => {
   if (good.version !== version) return
-  showCounts(params?.length ? params : good.params)
+  showChecked(params?.length ? params : good.params)
   sliders.forEach(move)
   finishWaiting()
 })
 
-// showCounts gives the counts their stops for the current version. One that is waiting goes to the nearest of them.
-function showCounts(params) {
+// showChecked gives the limited sliders their stops for the current version. One that is waiting goes to the nearest.
+function showChecked(params) {
   for (const [i, slider] of [...sliders.values()].entries()) {
     if (!isUnchecked(slider)) continue
-    const wanted = slider.stops[slider.input.value].value
-    const distances = params[i].stops.map(stop => Math.abs(parseFloat(stop.value) - parseFloat(wanted)))
+    const wanted = slider.stops[slider.input.value].number
+    const distances = params[i].stops.map(stop => Math.abs(stop.number - wanted))
     setStops(slider, params[i], isWaiting(slider) ? distances.indexOf(Math.min(...distances)) : params[i].at)
     slider.checked = version
   }
@@ -92,7 +96,7 @@ function showStop({ stops, input, value, whole }) {
 }
 
 // move writes the stop of a slider into the model. If the model has changed in another way since the last answer, the
-// position of the quantity is unknown, and the move waits for the next answer. A count also waits for its valid stops.
+// position of the quantity is unknown, and the move waits for the next answer. A limited one also waits for its stops.
 function move(slider) {
   if (!isWaiting(slider) || slidersVersion.text !== version.text || isUnchecked(slider)) return
   slider.at = slider.input.valueAsNumber

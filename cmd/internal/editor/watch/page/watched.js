@@ -17,7 +17,7 @@ const keeper = {
   fileName: () => file?.name.split(/[\\/]/).at(-1) ?? "model.nines",
   isAtRisk: () => file !== null && (text.value !== unedited || file.problem !== ""),
   loadExample: example => load(example.text),
-  changed: () => ($("save").disabled = !keeper.isAtRisk()),
+  changed() {}, // The file changes only when the user saves.
   save() {
     const saveText = (saved = text.value) => inTurn(() => file && save(saved))
     saveText() // at once, because the engine may keep a slider waiting for seconds
@@ -57,7 +57,7 @@ function loadFile() {
 function showFile() {
   $("file").textContent = file.name
   $("save").hidden = false
-  keeper.changed()
+  showButtons()
   if (!inConflict()) notify("undecided")
   if (file.problem) {
     const message = file.isGone ? `${file.name} has been deleted or moved. Save the model to create it again.` : file.problem
