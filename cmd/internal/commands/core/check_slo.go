@@ -1,6 +1,7 @@
 package core
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -73,7 +74,8 @@ func (f *sloFiles) label(check *checks.Check) {
 		})
 		if k >= 0 {
 			f.checked = true
-			checks.NameSLO(q, f.slos[k].Name)
+			q.SLO = f.slos[k].Name
+			q.Details = slices.Insert(q.Details, 0, fmt.Sprintf("from %s:%d (%s)", q.File, q.Line, q.SLO))
 		}
 	}
 }

@@ -86,8 +86,8 @@ func (c *Check) findingOf(r *report.Requirement) finding {
 		scenario:    c.Scenario,
 		requirement: fmt.Sprintf("%q %q %q", c.inRepository(c.File), r.Name, r.Text),
 	}
-	if name := sloName(r); name != "" {
-		f.requirement += fmt.Sprintf(" %q", name)
+	if r.SLO != "" {
+		f.requirement += fmt.Sprintf(" %q", r.SLO)
 	}
 	f.pos.File = c.inRepository(f.pos.File)
 	if r.Status == model.Undecided {
@@ -96,22 +96,6 @@ func (c *Check) findingOf(r *report.Requirement) finding {
 	}
 	return f
 }
-
-// NameSLO records the name of the SLO that a requirement comes from. It becomes the first detail, so a saved result has it.
-func NameSLO(r *report.Requirement, name string) {
-	r.Details = slices.Insert(r.Details, 0, sloOrigin(r)+name+")")
-}
-
-// sloName returns the name that NameSLO has recorded, or "".
-func sloName(r *report.Requirement) string {
-	if len(r.Details) == 0 || !strings.HasPrefix(r.Details[0], sloOrigin(r)) {
-		return ""
-	}
-	return strings.TrimSuffix(strings.TrimPrefix(r.Details[0], sloOrigin(r)), ")")
-}
-
-// sloOrigin returns the text before the name of an SLO.
-func sloOrigin(r *report.Requirement) string { return fmt.Sprintf("from %s:%d (", r.File, r.Line) }
 
 // inRepository returns the path of a file as GitHub and GitLab expect it: with forward slashes, and relative to the
 // repository that is checked. That is the first to contain the file, among the repositories of the current folder, of
