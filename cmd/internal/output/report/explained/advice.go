@@ -31,7 +31,7 @@ const (
 // to list, the table has only sentences. Without --all, that is also so if the fixes are for another problem than the
 // missed requirements.
 func (v TargetView) fixesTable() layout.Block {
-	t, unlisted := v.FixesAndRemarks()
+	t, unlisted := v.FixesAndRemarks(nil)
 	if v.Story.IsBesideDowntime() && !v.Complete {
 		if t.Rows == nil {
 			return layout.Block{}
@@ -42,8 +42,9 @@ func (v TargetView) fixesTable() layout.Block {
 	return t
 }
 
-// FixesAndRemarks is like fixesTable, but returns the sentences on the fixes without a row separately.
-func (v TargetView) FixesAndRemarks() (t layout.Block, unlisted []string) {
+// FixesAndRemarks is like fixesTable, but returns the sentences on the fixes without a row separately. planned
+// has the changes of a plan in the same output.
+func (v TargetView) FixesAndRemarks(planned []model.Improvement) (t layout.Block, unlisted []string) {
 	v = v.OfLoss()
 	fixes := v.classifyFixes()
 	unlisted = v.unlistedFixes(fixes)
@@ -71,7 +72,8 @@ func (v TargetView) FixesAndRemarks() (t layout.Block, unlisted []string) {
 			t.Rows = append(t.Rows, []string{summary.GroupOf(fix).Heading(), "", "", "", ""})
 			indent = "  "
 		}
-		t.Rows = append(t.Rows, append([]string{indent + v.actionText(alike)}, v.effectCells(fix)...))
+		action := v.actionText(alike) + unlikePlan(fix, planned)
+		t.Rows = append(t.Rows, append([]string{indent + action}, v.effectCells(fix)...))
 	}
 	t.Footnotes = append(v.fixFootnotes(fixes), unfixed...)
 	if v.Complete && v.Untried >= minUntried { // Untried is the largest share that the skipped fixes could save
@@ -89,6 +91,21 @@ func (v TargetView) FixesAndRemarks() (t layout.Block, unlisted []string) {
 		return t.WithInlineCaption("Fixes for downtime only"), unlisted
 	}
 	return t.WithInlineCaption("Best fixes, each on its own"), unlisted
+}
+
+// unlikePlan returns a clause with the failover time of a fix that a plan has with another time, or "".
+func unlikePlan(fix model.Improvement, planned []model.Improvement) string {
+	differs := func(p model.Improvement) bool {
+		return p.Change == fix.Change && p.Subject.Name == fix.Subject.Name && p.Takeover != fix.Takeover
+	}
+	if !slices.ContainsFunc(planned, differs) {
+		return ""
+	}
+	failover := summary.AssumesInstantFailover
+	if fix.Takeover > 0 {
+		failover = "a " + quantity.Duration(fix.Takeover) + " failover"
+	}
+	return ", with " + failover + " (unlike the plan)"
 }
 
 // missedText lists the first few missed requirements.
