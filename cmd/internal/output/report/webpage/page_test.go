@@ -8,7 +8,9 @@ import (
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/report/checks"
 	"nines/cmd/internal/output/report/explained"
+	"nines/cmd/internal/output/report/plans"
 	"nines/cmd/internal/output/report/reporttest"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -62,4 +64,15 @@ func TestAppendixAgreesWithSummary(t *testing.T) {
 	if otherSingleFailures(&model.Explanation{Singles: []model.Single{failover}}) == nil {
 		t.Error("a failover among the single failures is not explained")
 	}
+}
+
+func TestStoppedPlanKeepsItsSteps(t *testing.T) {
+	sys := &model.System{Targets: []model.Target{{Name: "shop"}}}
+	step := model.Step{Improvement: model.Improvement{Change: model.OneMore, Subject: model.Event{Name: "db"}}}
+	improved := &plans.Improved{
+		Report: report.New("improve", report.NewInput("shop.nines", "", nil, sys), sys),
+		Whole:  &summary.WholePlan{System: sys, Changes: []summary.PlannedChange{{Step: step}}, IsStopped: true, MeetsGoals: true},
+	}
+	v := &pageData{Page: &Page{Improved: improved}}
+	reporttest.Contains(t, v.wholeSteps(), "db. The search was stopped early")
 }
