@@ -93,10 +93,7 @@ func (p *Program) ShowDiagnostics(diagnostics []model.Diagnostic, least model.Se
 		if d.Severity > least { // A higher value is less severe.
 			continue
 		}
-		// An invalid requirement is an error only for `nines check`. Other commands get it as a warning, but its
-		// code still starts with E.
-		isInvalidRequirement := d.Severity == model.Warning && strings.HasPrefix(d.Code, "E")
-		if isInvalidRequirement {
+		if summary.SkipsRequirement(d) {
 			d.Help = strings.TrimSpace(d.Help + " Until then, this requirement is skipped and `nines check` fails.")
 		}
 		shown = append(shown, d)

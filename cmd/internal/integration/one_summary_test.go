@@ -12,6 +12,7 @@ import (
 	"nines/cmd/internal/editor/live"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/output/present"
 	"nines/model"
 	"nines/model/modeltest"
 )
@@ -202,4 +203,59 @@ func TestConclusionIsQualified(t *testing.T) {
 	}
 	a := live.Complete(t.Context(), live.Request{File: "shop.nines", Text: []byte(shop)})
 	mustSay(t, a.Requirements[0].Verdict+" "+a.Summary.Legend, "met on average", "unless marked", "missed windows is simulated")
+}
+
+// TestChartsSayWhatEvalSays checks that every kind of chart calls an SLO at risk if, and only if, eval does.
+func TestChartsSayWhatEvalSays(t *testing.T) {
+	const shop = `param fix = 1h (30m to 3h)
+param life = 90d
+component db { fails every life repair fix costs 100/mo }
+service api { needs db }
+service shop { needs api }
+scenario "better" { life = 100d }
+`
+	charts := [][]string{{"--kind", "nines"}, {"--scenario", "all"}, {"--scenario", "all", "--kind", "cost"}, {}}
+	for _, kind := range present.PlotKinds {
+		charts = append(charts, []string{"--kind", kind.Name})
+	}
+	// A claim may be qualified in its own sentence.
+	claim := regexp.MustCompile(`\b(meets|met)\b.*?(\.\s|$)`)
+	for t, flags := range modeltest.Rows(t, 3, charts) {
+		for requirements, atRisk := range map[string]bool{
+			"slo shop 99.9%": true,
+			"slo shop 99.9%\nrequire shop.mttf >= 1d": true,
+			"slo shop 99%": false,
+		} {
+			file := reportModel(t, shop+requirements)
+			if _, evaluated, _ := run("eval", file); strings.Contains(evaluated, "at risk") != atRisk {
+				t.Fatalf("want at risk: %v, got\n%s", atRisk, evaluated)
+			}
+			_, svg, problems := run(append([]string{"plot", file, "-o", "-"}, flags...)...)
+			text := withoutMarkup(svg)
+			if strings.Contains(strings.ToLower(text), "at risk") != atRisk || text == "" {
+				t.Errorf("%v of %q: want at risk: %v, got %s%s", flags, requirements, atRisk, text, problems)
+			}
+			isAboutMonths := slices.Contains(flags, "year")
+			for _, sentence := range claim.FindAllString(text, -1) {
+				if atRisk && !isAboutMonths && !strings.Contains(sentence, "but it is at risk") {
+					t.Errorf("%v of %q: an SLO is at risk, but the chart says %q", flags, requirements, sentence)
+				}
+			}
+		}
+	}
+	_, overview, _ := strings.Cut(page(t, reportModel(t, shop+"slo shop 99.9%")), "<svg")
+	mustSay(t, withoutMarkup(overview), "99.9 % at risk", "At risk with every option")
+}
+
+// TestReportHasOnlyCaveatsThatApply checks the converse of TestPagesSayWhatEvalSays.
+func TestReportHasOnlyCaveatsThatApply(t *testing.T) {
+	const db = "component db { fails every 1y repair 10m }\n"
+	withDeploys := reportModel(t, db+"service api { needs db }\nservice shop { needs api  deploys 5/w bad 2% detect 5m rollback 10m }")
+	if screen := firstScreen(page(t, withDeploys)); strings.Contains(screen, "Not counted") {
+		t.Errorf("the deploys of shop count, but the report says\n%s", screen)
+	}
+	text := withoutMarkup(page(t, reportModel(t, db+"service shop { runs db x 3 }")))
+	if got := strings.Count(text, "Results above 9 nines"); got != 1 {
+		t.Errorf("the note on independent failures appears %d times in\n%s", got, text)
+	}
 }

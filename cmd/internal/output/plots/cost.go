@@ -135,7 +135,7 @@ func costLimitName(limits []limit, list []Design) string {
 	if len(lists.Unique(statuses)) == 1 {
 		return text + ": " + verdict.StatusWord(statuses[0])
 	}
-	met := lists.Filter(statuses, func(s model.Status) bool { return s == model.Pass })
+	met := lists.Filter(statuses, func(s model.Status) bool { return s == model.Pass || s == summary.AtRisk })
 	return fmt.Sprintf("%s: met by %d of %d", text, len(met), len(statuses))
 }
 

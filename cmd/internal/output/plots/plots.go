@@ -27,7 +27,7 @@ type Design struct {
 	Source    []string // for the last line of a chart: the title of the model, its file and what the user has set
 	System    *model.System
 	FaultTree bool
-	Story     summary.Story
+	Story     summary.Story // see verdict.WithRisks
 
 	// Each kind of chart needs only some of these.
 	Results     []model.Result
@@ -160,13 +160,21 @@ func (o outcome) available() string {
 
 // verdict returns a text such as "misses 99.9 %" or "missed", and "" if the service has no requirement.
 func (o outcome) verdict() string {
-	if o.isAboutSLO && !o.slo.isPercentage() { // "misses 5 h per year" would read as the excess
-		return summary.StatusVerb(o.status) + " ≤ " + o.slo.level()
+	switch {
+	case !o.isAboutSLO:
+		return verdict.StatusWord(o.status)
+	case o.slo.isPercentage():
+		return briefVerdict(o.status, o.slo.level())
 	}
-	if o.isAboutSLO {
-		return summary.StatusVerb(o.status) + " " + o.slo.level()
+	return briefVerdict(o.status, "≤ "+o.slo.level()) // "misses 5 h per year" would read as the excess
+}
+
+// briefVerdict returns a text for a column, such as "meets 99.9 %" or "99.9 % at risk".
+func briefVerdict(status model.Status, goal string) string {
+	if status == summary.AtRisk {
+		return goal + " " + verdict.AtRiskWord
 	}
-	return verdict.StatusWord(o.status)
+	return summary.StatusVerb(status) + " " + goal
 }
 
 // tallyOf counts the worst verdicts, as in "misses 1 of 3". It is "" unless there are several requirements.
@@ -252,8 +260,15 @@ func textsOf(story summary.Story, status model.Status) (texts []string) {
 	return texts
 }
 
-// Doubt names the undecided requirements, which a reader of the Alert would take to be met.
-func Doubt(list []Design) string { return verdict.Among(leadOptions(list), model.Undecided, maxNames) }
+// Doubt names the requirements that are undecided or at risk, which a reader of the Alert would take to be met.
+func Doubt(list []Design) string {
+	options := leadOptions(list)
+	text := verdict.Among(options, model.Undecided, maxNames)
+	if risks := verdict.Among(options, summary.AtRisk, maxNames); risks != "" {
+		text += " " + risks + " Your ranges allow a miss."
+	}
+	return strings.TrimSpace(text)
+}
 
 func leadOptions(list []Design) (options []summary.Option) {
 	for _, d := range list {

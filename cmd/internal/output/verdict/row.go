@@ -45,7 +45,7 @@ func IsPrecise(low, high float64) bool {
 }
 
 // AtRiskWord is the verdict on a met requirement that the ranges of the params allow to be missed.
-const AtRiskWord = "at risk"
+const AtRiskWord = string(summary.AtRisk)
 
 // Word returns the verdict as "met", "at risk", "missed" or "undecided".
 func (r Row) Word() string {
@@ -69,9 +69,32 @@ func (r Row) WordBesideWindows() string {
 	return r.Word()
 }
 
-// StatusWord returns "met", "missed" or "undecided".
+// StatusWord returns "met", "at risk", "missed" or "undecided".
 func StatusWord(s model.Status) string {
-	return map[model.Status]string{model.Pass: "met", model.Fail: "missed", model.Undecided: "undecided"}[s]
+	return map[model.Status]string{
+		model.Pass:      "met",
+		summary.AtRisk:  AtRiskWord,
+		model.Fail:      "missed",
+		model.Undecided: "undecided",
+	}[s]
+}
+
+// WithRisks returns a copy of s for a chart. Each verdict whose Row is at risk has the status summary.AtRisk, and comes
+// before the met ones.
+func WithRisks(s summary.Story) summary.Story {
+	var unsafe, met []model.Verdict
+	for _, v := range s.Verdicts {
+		if judge.MarginOf(s.System, &v, s.ResultOf(s.System.Targets[v.Requirement.Target].Name)).AtRisk() {
+			v.Status = summary.AtRisk
+		}
+		if v.Status == model.Pass {
+			met = append(met, v)
+		} else {
+			unsafe = append(unsafe, v)
+		}
+	}
+	s.Verdicts = append(unsafe, met...)
+	return s
 }
 
 // Value returns the result for a list that has no other results, as in "99.91 %, but your ranges allow a miss".
@@ -135,12 +158,12 @@ type Tally struct {
 	Skipped                int // ones that have an error
 }
 
-// NewTally returns a tally of the requirements that are left out because they have an error. Such an error is only a
-// warning, but its code starts with E. Errors on the same line count as one.
+// NewTally returns a tally of the requirements that are left out because they have an error. Errors on the same line
+// count as one.
 func NewTally(diagnostics []model.Diagnostic) Tally {
 	lines := map[model.Pos]bool{}
 	for _, d := range diagnostics {
-		if d.Severity == model.Warning && strings.HasPrefix(d.Code, "E") {
+		if summary.SkipsRequirement(d) {
 			lines[model.Pos{File: d.Pos.File, Line: d.Pos.Line}] = true
 		}
 	}

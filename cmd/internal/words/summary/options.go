@@ -55,9 +55,17 @@ func (o Option) Amount(m model.Measure) float64 {
 	return v.Value
 }
 
-// StatusVerb returns "meets", "misses" or "may miss", and "" if there is no requirement.
+// AtRisk is the status that a chart gives to a met requirement which the ranges of the params allow to be missed.
+const AtRisk model.Status = "at risk"
+
+// StatusVerb returns a verb such as "meets" or "may miss", and "" if there is no requirement.
 func StatusVerb(status model.Status) string {
-	return map[model.Status]string{model.Pass: "meets", model.Fail: "misses", model.Undecided: "may miss"}[status]
+	return map[model.Status]string{
+		model.Pass:      "meets",
+		AtRisk:          "is at risk of missing",
+		model.Fail:      "misses",
+		model.Undecided: "may miss",
+	}[status]
 }
 
 // cost returns the total cost per month, or the running cost if downtime has no price.
@@ -78,7 +86,7 @@ func (o Option) CostText(currency string) string {
 	return text
 }
 
-// VerdictNotes returns sentences on the requirements that some options miss or, for the status Undecided, leave open.
+// VerdictNotes returns sentences on the requirements that have a status other than Pass with some options.
 // A sentence counts its options if there are more than maxNames.
 func VerdictNotes(options []Option, status model.Status, maxNames int) []string {
 	const maxListed = 3
@@ -92,10 +100,7 @@ func VerdictNotes(options []Option, status model.Status, maxNames int) []string 
 			values[text] = append(values[text], lists.WithoutEmpty(o.values[text])...)
 		}
 	}
-	lead := "Missed"
-	if status == model.Undecided {
-		lead = "Undecided"
-	}
+	lead := map[model.Status]string{model.Fail: "Missed", model.Undecided: "Undecided", AtRisk: "At risk"}[status]
 	total := len(lists.UniqueBy(options, func(o Option) string { return o.Name }))
 	optionsOf := func(text string) string {
 		own := lists.Unique(names[text])
@@ -158,7 +163,7 @@ func CheapestOption(options []Option) int {
 	}
 	best := -1
 	for i, o := range options {
-		qualifies := (o.Status == model.Pass || !hasGoal) && !o.MissesOthers()
+		qualifies := (o.Status == model.Pass || o.Status == AtRisk || !hasGoal) && !o.MissesOthers()
 		if qualifies && (best < 0 || isBetter(o, options[best])) {
 			best = i
 		}
@@ -195,7 +200,11 @@ func CheapestFinding(options []Option, best int, service, currency string) strin
 		subject += " that misses no requirement"
 	}
 	rivals := lists.Filter(options, func(o Option) bool { return o.Status == chosen.Status && !o.MissesOthers() })
-	return fmt.Sprintf("%s %s %s, at %s.", subject, verb, chosen.Name, chosen.CostText(currency)) + chosen.SameCost(rivals)
+	text := fmt.Sprintf("%s %s %s, at %s", subject, verb, chosen.Name, chosen.CostText(currency))
+	if chosen.Status == AtRisk {
+		text += ", but it is at risk"
+	}
+	return text + "." + chosen.SameCost(rivals)
 }
 
 // SameCost returns a space and a sentence on the other options that cost as much as o, or "" if there are none.
