@@ -74,5 +74,5 @@ func TestStoppedPlanKeepsItsSteps(t *testing.T) {
 		Whole:  &summary.WholePlan{System: sys, Changes: []summary.PlannedChange{{Step: step}}, IsStopped: true, MeetsGoals: true},
 	}
 	v := &pageData{Page: &Page{Improved: improved}}
-	reporttest.Contains(t, v.wholeSteps(), "db. The search was stopped early")
+	reporttest.Contains(t, v.wholeSteps(), "add one more db", "The search was stopped early")
 }
