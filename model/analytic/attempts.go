@@ -14,18 +14,15 @@ import (
 // This file fits the targets of a [subproblem] into binary decision diagrams. It first attempts one diagram for all
 // targets. If that grows too large, it tries other plans and smaller sets of targets.
 
-// smallDiagramNodes is the size, in nodes, up to which a decision diagram takes hardly any time to build.
-const smallDiagramNodes = 1 << 17
-
 // The plans for fitting targets into one diagram, in the order in which they are tried. The last target often depends
 // on the others, so two of the plans put its variables first.
 var (
 	// allTogether puts all targets into one small diagram.
-	allTogether = structure.Plan{Nodes: smallDiagramNodes}
+	allTogether = structure.Plan{Nodes: structure.SmallNodes}
 	// byModules splits the system into independent subsystems.
 	byModules = structure.Plan{Nodes: 1 << 20, ByModules: true, LastFirst: true}
 	// targetsThatFit takes no further targets once the diagram is no longer small.
-	targetsThatFit = structure.Plan{Nodes: 1 << 18, EnoughNodes: smallDiagramNodes, LastFirst: true}
+	targetsThatFit = structure.Plan{Nodes: 1 << 18, EnoughNodes: structure.SmallNodes, LastFirst: true}
 	// singleTarget allows as many nodes as the job does.
 	singleTarget = structure.Plan{}
 )
@@ -178,7 +175,7 @@ func (s *solver) attempt(p *subproblem, plan structure.Plan) outcome {
 
 	// Offer a small diagram for reuse, unless an explanation still refers to it.
 	// solution.M is the manager that holds the diagram's nodes.
-	if sharesSpare && solution != nil && s.purpose != forExplanation && solution.M.Nodes() <= smallDiagramNodes {
+	if sharesSpare && solution != nil && s.purpose != forExplanation && solution.M.Nodes() <= structure.SmallNodes {
 		s.Cache.Spare.Store(solution.M)
 	}
 	return outcome{answered: answered, rest: rest, err: err}
