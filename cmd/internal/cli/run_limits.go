@@ -26,13 +26,26 @@ const signalDebounce = 100 * time.Millisecond
 // defaultSoftMemory is the soft memory limit without --max-memory. Above it the garbage collector works harder.
 const defaultSoftMemory = 900 << 20
 
-// ballastSize is the size of an allocation that is never touched and so takes no physical memory. It raises the heap
-// size at which the garbage collector first runs. Small models then never collect garbage, which saves a fifth of the
-// time.
-const ballastSize = 64 << 20
+// gcPercent replaces the default of GOGC. The large allocations hold no pointers, so a collection is cheap.
+const gcPercent = 30
 
-// ballast returns the allocation of ballastSize bytes. Only the first call makes it.
-var ballast = sync.OnceValue(func() []byte { return make([]byte, ballastSize) })
+// ballastSize is the size of an allocation that is never touched and so takes no physical memory. With it, the heap may
+// grow by about 50 MB more between two collections. Small models then never collect garbage, which saves a fifth of the
+// time.
+const ballastSize = 160 << 20
+
+// ballast is setUpCollector, which only the first call runs.
+var ballast = sync.OnceValue(setUpCollector)
+
+// setUpCollector sets gcPercent, and returns the allocation of ballastSize bytes. If the user has set GOGC, it changes
+// nothing and returns nil.
+func setUpCollector() []byte {
+	if os.Getenv("GOGC") != "" {
+		return nil
+	}
+	debug.SetGCPercent(gcPercent)
+	return make([]byte, ballastSize)
+}
 
 // startLimits creates the context of the command, which ends on --timeout or a signal, and enforces --max-memory. A
 // second signal ends the program at once. A command that is still running gracePeriod after its context has ended is
@@ -67,7 +80,7 @@ func afterEnd(ctx context.Context, delay time.Duration, f func()) {
 // lower limit from GOMEMLIMIT stays in effect.
 func setSoftMemoryLimit(maxBytes int64) {
 	// The garbage collector counts the ballast, which takes no physical memory, so raise the limit by its size.
-	limit := cmp.Or(maxBytes/10*9, defaultSoftMemory) + ballastSize
+	limit := cmp.Or(maxBytes/10*9, defaultSoftMemory) + int64(len(ballast()))
 	current := debug.SetMemoryLimit(-1) // a negative argument only reads the limit
 	debug.SetMemoryLimit(min(current, limit))
 }
@@ -81,7 +94,7 @@ func (p *Program) enforceMaxMemory(ctx context.Context) {
 		mapped, released := samples[0].Value.Uint64(), samples[1].Value.Uint64()
 		used := mapped - released // Released memory has been returned to the operating system.
 		// The ballast counts as used, but takes no physical memory.
-		if used > uint64(p.maxMemory.Bytes+ballastSize) {
+		if used > uint64(p.maxMemory.Bytes)+uint64(len(ballast())) {
 			p.abandon(exit.Undecided("Raise --max-memory, or select a single service with `--system NAME`.",
 				"Stopped because the calculation needs more than %s of memory.", p.maxMemory.Text))
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -43,5 +44,18 @@ func TestOverdue(t *testing.T) {
 	var f *exit.Error
 	if !errors.As(err, &f) || f.Code != exit.CodeUndecided || f.Error() != "Timed out after 10ms." || !written {
 		t.Errorf("%v, written %v", err, written)
+	}
+}
+
+// TestGarbageCollector checks that nines collects garbage early, unless the user has chosen otherwise.
+func TestGarbageCollector(t *testing.T) {
+	const chosen = 250
+	defer debug.SetGCPercent(debug.SetGCPercent(chosen))
+	for variable, want := range map[string]int{"": gcPercent, "250": chosen} {
+		t.Setenv("GOGC", variable)
+		size := len(setUpCollector())
+		if got := debug.SetGCPercent(chosen); got != want || size > 0 != (variable == "") {
+			t.Errorf("GOGC=%s: got %d %% and a ballast of %d bytes, want %d %%", variable, got, size, want)
+		}
 	}
 }
