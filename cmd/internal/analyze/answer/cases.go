@@ -51,11 +51,6 @@ func (e Engines) EvaluateCases(ctx context.Context, sys *model.System, results [
 
 // DecideCases sets InCases for those verdicts on sys whose targets have cases. opts are those of the verdicts.
 func (e Engines) DecideCases(ctx context.Context, sys *model.System, verdicts []model.Verdict, opts DecideOptions) {
-	e.decideCases(ctx, sys, verdicts, opts, false)
-}
-
-// decideCases is DecideCases. isSample has the meaning that it has in a decider.
-func (e Engines) decideCases(ctx context.Context, sys *model.System, verdicts []model.Verdict, opts DecideOptions, isSample bool) {
 	known := opts.Known
 	opts.Evaluate = nil
 	opts.Risks = nil
@@ -84,7 +79,6 @@ func (e Engines) decideCases(ctx context.Context, sys *model.System, verdicts []
 			continue
 		}
 		d := e.newDecider(systemOf(c, sys), requirements, opts)
-		d.isSample = isSample
 		_, _ = d.decideAll(ctx) // After an error, the verdicts are undecided.
 		for i, v := range selected {
 			v.InCases = append(v.InCases, e.settled(ctx, d.sys, d.Verdicts[i]))

@@ -60,7 +60,7 @@ func (d *decider) countRuns(s Simulation) {
 // uses only the solver. Some of the many samples always lie near the threshold, so a precise value decides even if its
 // bounds do not.
 func (e Engines) SampleStatus(ctx context.Context, sys *model.System, q *model.Requirement) (model.Status, error) {
-	d := &decider{engines: e, sys: sys, opts: DecideOptions{Effort: SolverOnly}, isSample: true}
+	d := &decider{engines: e, sys: sys, opts: DecideOptions{Effort: SolverOnly, Unchecked: true}}
 	v := model.Verdict{Requirement: q, Status: model.Undecided}
 	if err := d.decideObjective(ctx, &v); err != nil {
 		return model.Undecided, err
@@ -69,7 +69,7 @@ func (e Engines) SampleStatus(ctx context.Context, sys *model.System, q *model.R
 		v = judgeValue(q, model.Share(q.Measure, model.Prob{P: v.Value.Value, Q: v.Value.Complement.Value}))
 	}
 	verdicts := []model.Verdict{v}
-	e.decideCases(ctx, sys, verdicts, d.opts, d.isSample)
+	e.DecideCases(ctx, sys, verdicts, d.opts)
 	return e.SettledStatus(ctx, sys, verdicts[0]), nil
 }
 

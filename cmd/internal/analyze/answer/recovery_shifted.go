@@ -27,7 +27,7 @@ func (d *decider) withShiftedLimits(ctx context.Context, q *model.Requirement, d
 		if limit <= 0 {
 			return unknown
 		}
-		other := &decider{engines: d.engines, sys: d.sys, opts: d.opts, isSample: d.isSample}
+		other := &decider{engines: d.engines, sys: d.sys, opts: d.opts}
 		if v.Status != atStake && d.opts.Effort != SolverOnly {
 			other.opts.Effort = Limited
 		}

@@ -35,7 +35,7 @@ func Alone(ctx context.Context, opts Options, q *model.Requirement, extent Exten
 		meet = s.meetBySetting
 	}
 	steps, found := meet(q)
-	for found && s.guardBroken(steps, q) {
+	for found && (s.guardBroken(steps, q) || s.isMisled(steps, q)) {
 		steps, found = meet(q)
 	}
 	err := s.err()
