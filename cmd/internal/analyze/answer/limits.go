@@ -52,6 +52,7 @@ const (
 	recoveryRetry // the same, if the requirement is close to its threshold
 	recoveryCause // the main cause of long outages
 	curve         // one point of a curve over time
+	curveEnd      // an approximate point availability, which only shows where its curve can end
 	sloWindows    // the missed windows and the pages of all SLOs
 	sloRetrial    // the same on request, if that simulation had too few windows
 )
@@ -106,6 +107,7 @@ var limits = [...]limit{
 	recoveryRetry: {events: 6_000_000, until: 0.0005},
 	recoveryCause: {share: 0.25, inexact: inexactWork, events: 200_000, until: 0.1},
 	curve:         {share: 1, inexact: inexactWork, noBounds: true},
+	curveEnd:      {share: 1, inexact: inexactWork, renewal: 1, noBounds: true},
 	sloWindows:    {events: windowsShare, windows: 20_000, until: 0.08},
 	sloRetrial:    {events: 30_000_000, windows: 1_000},
 }
