@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"fmt"
 	"math"
 	"reflect"
 	"strings"
@@ -97,5 +98,43 @@ func TestEffectsIgnoreWorkers(t *testing.T) {
 		if got[0].Difference != got[1].Difference || !reflect.DeepEqual(got[0].Result.Values, got[1].Result.Values) {
 			t.Errorf("got %+v with one core, and %+v with five", got[0], got[1])
 		}
+	}
+}
+
+// TestRarerFailoversShareIncidents has a standby that fails over so much less often after a change that the history of the
+// baseline is too short for it. Both versions must still go through the same incidents, and agree with the solver.
+func TestRarerFailoversShareIncidents(t *testing.T) {
+	const text = `param life = %s
+component main { fails every life repair 4h }
+component spare { fails every life / 2 repair 1h }
+component vm { fails every 20d repair 2m }
+standby db { main, spare switch 15m }
+service s { runs vm x 4  needs db  deploys 4/w bad 2%% detect 6m rollback 8m }`
+	q := Question{Targets: []string{"s"}, LongRun: true}
+	before, after := load(t, fmt.Sprintf(text, "1y")), load(t, fmt.Sprintf(text, "8y"))
+	var exact []model.Result
+	for _, sys := range []*model.System{before, after} {
+		results, _, err := usual.Solve(t.Context(), sys, q)
+		if err != nil {
+			t.Fatal(err)
+		}
+		exact = append(exact, results...)
+	}
+	b := usual.NewBaseline(before, exact[:1])
+	if b.rerun(t.Context(), after) != nil {
+		t.Fatal("the history of the baseline is long enough")
+	}
+	old, changed := b.histories(t.Context(), after)
+	if changed == nil {
+		t.Fatal("there are no shared incidents")
+	}
+	ratio, _ := changed.Ratio(old, "s", model.Unavailability)
+	e := b.Anchor(t.Context(), after, []model.Result{{Target: exact[1].Target}})[0]
+	was, _ := exact[0].Find(model.Unavailability)
+	is, _ := exact[1].Find(model.Unavailability)
+	got, _ := e.Result.Find(model.Unavailability)
+	low, high := plausibleRange(got)
+	if is.Value < low || is.Value > high || math.Abs(got.Value/was.Value/ratio.Value-1) > 1e-9 || e.history != nil {
+		t.Errorf("got %+v from the ratio %+v, want %g", got, ratio, is.Value)
 	}
 }
