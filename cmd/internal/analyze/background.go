@@ -1,8 +1,10 @@
 package analyze
 
 import (
+	"cmp"
 	"context"
 	"maps"
+	"runtime"
 	"slices"
 	"sync"
 
@@ -14,7 +16,7 @@ import (
 // the task waits for its turn instead.
 func InBackground[T any](ctx context.Context, workers int, task func() T) (wait func() T) {
 	wait = sync.OnceValue(task)
-	if _, timed := ctx.Deadline(); !timed && workers != 1 {
+	if _, timed := ctx.Deadline(); !timed && cmp.Or(workers, runtime.GOMAXPROCS(0)) != 1 {
 		go func() {
 			var ignored error // wait panics again in the caller.
 			defer model.Catch(&ignored)

@@ -250,13 +250,23 @@ func joinExplanations(first, rest *answer.Explanations) *answer.Explanations {
 }
 
 // Overview explains the named services and systems as far as a picture needs: their causes of downtime and their single
-// points of failure.
-func (a *Analyzer) Overview(ctx context.Context, names []string) ([]model.Explanation, error) {
-	found, err := a.explanations(ctx, names, details{order: 1})
-	if err != nil {
-		return nil, err
+// points of failure. The explanations are in the order of the names.
+func (a *Analyzer) Overview(ctx context.Context, names []string) (list []model.Explanation, _ error) {
+	found := &answer.Explanations{}
+	if lacking := lists.Filter(names, func(name string) bool { return a.anyExplanation(name) == nil }); lacking != nil {
+		var err error
+		if found, err = a.explanations(ctx, lacking, details{order: 1}); err != nil {
+			return nil, err
+		}
 	}
-	return found.List, nil
+	for _, name := range names {
+		if x := a.anyExplanation(name); x != nil {
+			list = append(list, *x)
+		} else { // Work that was cut short is not remembered.
+			list = append(list, explanationsOf(found.List, []string{name})...)
+		}
+	}
+	return list, nil
 }
 
 // Fixes returns an explanation of the loss that the story names for one service or system. It has rated fixes, but no
@@ -266,14 +276,18 @@ func (a *Analyzer) Fixes(ctx context.Context, name string) (*summary.Focused, er
 	if err != nil {
 		return nil, err
 	}
-	found, err := a.explanations(ctx, []string{name}, details{order: 1, fixes: x == nil})
-	switch {
-	case err != nil || found.List == nil:
-		return nil, err
-	case x == nil:
-		return &summary.Focused{Explanation: found.List[0]}, nil
+	if x != nil {
+		list, err := a.Overview(ctx, []string{name})
+		if list == nil {
+			return nil, err
+		}
+		return a.WithFixes(ctx, x, &list[0]), nil
 	}
-	return a.WithFixes(ctx, x, &found.List[0]), nil
+	found, err := a.explanations(ctx, []string{name}, details{order: 1, fixes: true})
+	if err != nil || found.List == nil {
+		return nil, err
+	}
+	return &summary.Focused{Explanation: found.List[0]}, nil
 }
 
 // BestFixes returns up to limit fixes of x that can be made together, and the availability with all of them, or the

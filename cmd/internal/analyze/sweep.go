@@ -8,6 +8,7 @@ import (
 
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -23,11 +24,8 @@ func (a *Analyzer) CompilePoint(ctx context.Context, params []SweptParam, choice
 	variant := a.Variant
 	variant.Set = map[string]string{}
 	maps.Copy(variant.Set, a.Variant.Set)
-	var assignments []string
 	for k, p := range params {
-		value := p.Values[choice[k]]
-		variant.Set[p.Name] = value
-		assignments = append(assignments, p.Name+" = "+value)
+		variant.Set[p.Name] = p.Values[choice[k]]
 	}
 	point := a.Compile(ctx, variant)
 	if point.System != nil {
@@ -37,8 +35,37 @@ func (a *Analyzer) CompilePoint(ctx context.Context, params []SweptParam, choice
 		return nil, err
 	}
 	err := failure.Invalid("Change `--vary` to leave that value out.",
-		"The model is not valid with %s.", strings.Join(assignments, " and "))
+		"The model is not valid with %s.", DescribePoint(params, choice))
 	isNoError := func(d model.Diagnostic) bool { return d.Severity != model.Error }
 	err.Diagnostics = slices.DeleteFunc(point.Diagnostics, isNoError)
 	return nil, err
+}
+
+// DescribePoint returns the values of the params at one point of a sweep, as in "pods = 2 and zones = 3".
+func DescribePoint(params []SweptParam, choice []int) string {
+	var assignments []string
+	for k, p := range params {
+		assignments = append(assignments, p.Name+" = "+p.Values[choice[k]])
+	}
+	return strings.Join(assignments, " and ")
+}
+
+// MainTargets returns the targets that the story needs. It returns nil if there are no others, or if the story of one of the
+// points of a sweep needs different ones.
+func (a *Analyzer) MainTargets(points []*compiled.Model) []string {
+	mainOf := func(m *compiled.Model) []string {
+		point := &Analyzer{Model: m, Options: a.Options}
+		needed := slices.Concat(point.Services(), summary.Contenders(m.System, a.Targets))
+		for _, q := range point.Requirements() {
+			needed = append(needed, m.System.Targets[q.Target].Name)
+		}
+		main, _ := partition(compiled.TargetNames(m.System.Targets), needed)
+		return main
+	}
+	main := mainOf(a.Model)
+	differs := func(m *compiled.Model) bool { return !slices.Equal(mainOf(m), main) }
+	if len(main) == len(a.System.Targets) || slices.ContainsFunc(points, differs) {
+		return nil
+	}
+	return main
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 )
 
@@ -32,7 +33,7 @@ type progress struct {
 	mutex sync.Mutex // guards the fields below
 	shown bool       // text has been written to the terminal
 	ended bool       // end has been called
-	count string     // such as "3 of 8 done, "
+	count string     // such as "3 of 8 done"
 
 	detailed time.Time // when showDetail was last called
 }
@@ -83,6 +84,11 @@ type earlyAnswer struct {
 // ShowEarlyAnswer puts an estimate of the headline of a, and then its verdicts, in the progress line, until stop is
 // called. A quick command ends before the work on the estimate begins. The options of a must be final.
 func (p *Program) ShowEarlyAnswer(a *analyze.Analyzer) (stop func()) {
+	return p.ShowFirstResult("", a.Preview)
+}
+
+// ShowFirstResult is ShowEarlyAnswer for a command with several models. label says which of them preview estimates.
+func (p *Program) ShowFirstResult(label string, preview func(context.Context) string) (stop func()) {
 	if !p.showsProgress() {
 		return func() {}
 	}
@@ -90,8 +96,9 @@ func (p *Program) ShowEarlyAnswer(a *analyze.Analyzer) (stop func()) {
 	early := new(earlyAnswer)
 	p.early.Store(early)
 	timer := time.AfterFunc(progressDelay/4, func() {
-		text := a.Preview(ctx)
-		early.headline.Store(&text)
+		if text := preview(ctx); text != "" {
+			early.headline.Store(new(label + text))
+		}
 	})
 	return func() {
 		timer.Stop()
@@ -197,7 +204,7 @@ func (line *progress) keepShowing() {
 		line.mutex.Unlock()
 		if !hasDetail {
 			elapsed := quantity.Duration(time.Since(line.start).Round(progressDelay).Seconds())
-			line.showStoppable(line.activity, ": "+count+elapsed+" elapsed")
+			line.showStoppable(line.activity, ": "+strings.Join(lists.WithoutEmpty(count, elapsed+" elapsed"), ", "))
 		}
 	}
 }
@@ -212,12 +219,19 @@ func (line *progress) showDetail(text string) {
 	line.showStoppable("", text)
 }
 
+// endDetail returns the line to its activity.
+func (line *progress) endDetail() {
+	line.mutex.Lock()
+	defer line.mutex.Unlock()
+	line.detailed = time.Time{}
+}
+
 // ShowCount sets the count, such as "3 of 8 done", that the progress line shows with the current activity. It replaces
-// the previous count, and does nothing if there is no progress line.
+// the previous count, and "" removes that. It does nothing if there is no progress line.
 func (p *Program) ShowCount(text string) {
 	if line := p.progressLine.Load(); line != nil {
 		line.mutex.Lock()
 		defer line.mutex.Unlock()
-		line.count = text + ", "
+		line.count = text
 	}
 }

@@ -23,8 +23,17 @@ func (o progressObserver) Begin(activity string) { o.p.ShowProgress(activity) }
 // Answered shows how many results are done, unless there is only one in all.
 func (o progressObserver) Answered(done, all int) {
 	if all > 1 {
-		o.p.ShowCount(fmt.Sprintf("%d of %d done", done, all))
+		o.showCount(done, all, "done")
 	}
+}
+
+// showCount shows a count until it is complete. The activity may go on for much longer than what was counted.
+func (o progressObserver) showCount(done, all int, what string) {
+	text := ""
+	if done < all {
+		text = fmt.Sprintf("%d of %d %s", done, all, what)
+	}
+	o.p.ShowCount(text)
 }
 
 // Decided adds the verdicts to the early answer, if the progress line shows one.
@@ -84,7 +93,7 @@ func (o progressObserver) Tried(combinations int, used float64) {
 
 // RatedFixes shows how many of the fixes for a service or system have been evaluated, as in "3 of 8 fixes for shop".
 func (o progressObserver) RatedFixes(target string, done, all int) {
-	o.p.ShowCount(fmt.Sprintf("%d of %d fixes for %s", done, all, shortName(target)))
+	o.showCount(done, all, "fixes for "+shortName(target))
 }
 
 // BeginSimulation returns the callback that shows the progress of a simulation on the terminal. The simulation stops
@@ -100,15 +109,19 @@ func (o progressObserver) BeginSimulation(until float64, limit time.Duration) fu
 }
 
 // BeginBatch shows the progress of a batch with the given number of evaluations. Calling finished shows how many are
-// done and estimates the time left. After end, the line returns to the earlier activity, or is erased if there was none.
+// done and estimates the time left for the rest of them. After end, the line returns to the earlier activity, or is erased if there was none.
 func (o progressObserver) BeginBatch(all int) (finished func(done int), end func()) {
 	line, started := o.p.openProgressLine("evaluating")
 	batchStart := time.Now()
 	finished = func(done int) {
+		if done == all {
+			line.endDetail()
+			return
+		}
 		secondsEach := time.Since(batchStart).Seconds() / float64(done)
 		secondsLeft := secondsEach * float64(all-done)
 		left := quantity.Duration(math.Floor(secondsLeft + 1)) // rounded up, and never 0
-		line.showDetail(fmt.Sprintf("%d of %d evaluations done, %s left", done, all, left))
+		line.showDetail(fmt.Sprintf("%s: %d of %d done, %s left", line.activity, done, all, left))
 	}
 	if started {
 		return finished, line.end

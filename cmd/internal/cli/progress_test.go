@@ -285,3 +285,27 @@ func TestProgressKeepsState(t *testing.T) {
 		}
 	}
 }
+
+// TestFinishedCountsDisappear checks that the line claims no finished work while the activity goes on.
+func TestFinishedCountsDisappear(t *testing.T) {
+	var out strings.Builder
+	p := &Program{Stderr: &out}
+	line := p.startProgressLine("comparing")
+	line.w = &out
+	line.columns = 80
+	line.start = time.Time{}
+	o := progressObserver{p}
+	if o.Answered(12, 13); line.count != "12 of 13 done" {
+		t.Errorf("got the count %q", line.count)
+	}
+	if o.Answered(13, 13); line.count != "" {
+		t.Errorf("got the count %q at the end", line.count)
+	}
+	finished, _ := o.BeginBatch(2)
+	if finished(1); !strings.Contains(out.String(), "comparing: 1 of 2 done, 1 s left") || line.detailed.IsZero() {
+		t.Errorf("got %q", out.String())
+	}
+	if finished(2); strings.Contains(out.String(), "2 of 2") || !line.detailed.IsZero() {
+		t.Errorf("got %q at the end of the batch", out.String())
+	}
+}

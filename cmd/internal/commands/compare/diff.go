@@ -159,14 +159,19 @@ func compareVersions(
 	p *cli.Program, old, changed *compiled.Model, f *diffFlags, opts analyze.CompareOptions,
 ) (_ *gatedDiff, err error) {
 	var written []dsl.Declaration
-	var before *analyze.Version
+	var earlier *analyze.Analyzer
 	if old != nil {
 		written = old.Declarations()
-		if before, err = evaluateVersion(p, old.WithNamesOf(p.Ctx, changed), f, nil /* before */); err != nil {
+		if earlier, err = newAnalyzer(p, old.WithNamesOf(p.Ctx, changed), f); err != nil {
 			return nil, err
 		}
 	}
-	after, err := evaluateVersion(p, changed, f, before)
+	later, err := newAnalyzer(p, changed, f)
+	if err != nil {
+		return nil, err
+	}
+	defer p.ShowFirstResult("new: ", later.Preview)()
+	before, after, err := evaluateVersions(p, earlier, later, f.version)
 	if err != nil {
 		return nil, err
 	}
@@ -293,24 +298,33 @@ func openVersion(p *cli.Program, file string, f *diffFlags) (*compiled.Model, er
 	return m, nil
 }
 
-// evaluateVersion evaluates one version of the model. before is the version that precedes it, or nil. If the solver
-// finds the model invalid, evaluateVersion shows why and returns the error that ends the command.
-func evaluateVersion(p *cli.Program, m *compiled.Model, f *diffFlags, before *analyze.Version) (*analyze.Version, error) {
-	var err error
-	a := &analyze.Analyzer{Model: m, Options: p.AnalysisOptions(&f.ModelFlags)}
+// newAnalyzer returns the analyzer of one version of the model, and completes f.version from the flags.
+func newAnalyzer(p *cli.Program, m *compiled.Model, f *diffFlags) (a *analyze.Analyzer, err error) {
+	a = &analyze.Analyzer{Model: m, Options: p.AnalysisOptions(&f.ModelFlags)}
+	f.version.DecideOptions = f.ApplyTo(a)
+	a.Limits = a.WithNewCache()
 	a.Targets, err = m.Select(f.Systems) // each version may have its own number of copies
-	if err != nil {
-		return nil, err
+	return a, err
+}
+
+// evaluateVersions evaluates both versions of the model side by side. earlier is nil if the model is new. If the solver
+// finds a version invalid, evaluateVersions shows why and returns the error that ends the command.
+func evaluateVersions(
+	p *cli.Program, earlier, later *analyze.Analyzer, opts analyze.VersionOptions,
+) (before, after *analyze.Version, err error) {
+	valid := func(v *analyze.Version, err error) (*analyze.Version, error) {
+		if err == nil && v.Decision.Invalid != nil {
+			p.ShowDiagnostics([]model.Diagnostic{*v.Decision.Invalid}, model.Error)
+			return nil, &exit.Error{Code: exit.CodeInvalid}
+		}
+		return v, err
 	}
-	opts := f.version
-	opts.DecideOptions = f.ApplyTo(a)
-	v, err := a.EvaluateVersion(p.Ctx, opts, before)
-	if err != nil {
-		return nil, err
+	finish := later.StartVersion(p.Ctx, opts, earlier)
+	if earlier != nil {
+		if before, err = valid(earlier.EvaluateVersion(p.Ctx, opts, nil)); err != nil {
+			return nil, nil, err
+		}
 	}
-	if invalid := v.Decision.Invalid; invalid != nil {
-		p.ShowDiagnostics([]model.Diagnostic{*invalid}, model.Error)
-		return nil, &exit.Error{Code: exit.CodeInvalid}
-	}
-	return v, nil
+	after, err = valid(finish(before))
+	return before, after, err
 }

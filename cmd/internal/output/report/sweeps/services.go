@@ -14,23 +14,30 @@ import (
 // because the params affect neither those measures nor what isAffected looks at. A sweep that was read from JSON shows all
 // its services.
 func (s *Sweep) shownServices(isAffected func(service string) bool, measures ...model.Measure) (shown, unaffected []string) {
-	var evaluated []string
-	results := map[string][]report.Result{} // by service and point
-	for _, r := range s.pooled().Results {
-		if results[r.Name] == nil {
-			evaluated = append(evaluated, r.Name)
-		}
-		results[r.Name] = append(results[r.Name], r)
-	}
+	evaluated, differs := s.compareServices(measures)
 	if s.Complete || s.System == nil {
-		main := lists.Filter(s.Subjects.Services, func(name string) bool { return results[name] != nil })
+		main := lists.Filter(s.Subjects.Services, func(name string) bool { return slices.Contains(evaluated, name) })
 		return lists.Unique(append(main, evaluated...)), nil
 	}
-	return s.Subjects.Swept(evaluated, func(name string) bool {
-		all := results[name]
-		differs := func(r report.Result) bool { return !sameValues(r.Measures, all[0].Measures, measures) }
-		return len(all) < len(s.Points) || isAffected(name) || slices.ContainsFunc(all, differs)
-	})
+	return s.Subjects.Swept(evaluated, func(name string) bool { return differs[name] || isAffected(name) })
+}
+
+// compareServices returns the services that have results, and those that lack a point or vary in some measures.
+func (s *Sweep) compareServices(measures []model.Measure) (evaluated []string, differs map[string]bool) {
+	differs = map[string]bool{}
+	for _, all := range lists.Group(s.pooled().Results, func(r report.Result) string { return r.Name }) {
+		isOther := func(r report.Result) bool { return !sameValues(r.Measures, all[0].Measures, measures) }
+		evaluated = append(evaluated, all[0].Name)
+		differs[all[0].Name] = len(all) < len(s.Points) || slices.ContainsFunc(all, isOther)
+	}
+	return evaluated, differs
+}
+
+// AffectsMain reports whether the params affect a main service, so that the table shows no other.
+func (s *Sweep) AffectsMain() bool {
+	s = s.asShown().withDurability()
+	_, differs := s.compareServices(s.Measures)
+	return slices.ContainsFunc(s.Subjects.Services, func(name string) bool { return differs[name] || s.changesValuesOf(name) })
 }
 
 // changesVerdictOf reports whether a service has different verdicts at different points.

@@ -38,6 +38,7 @@ type Sweep struct {
 	Subjects summary.Subjects `json:"-"`
 	System   *model.System    `json:"-"` // as written; nil in a sweep that was read from JSON
 	Complete bool             `json:"-"` // --all or --system: the table and the chart keep every service
+	Skipped  int              `json:"-"` // the number of further services that a complete sweep would have
 
 	variesThreshold  bool // some requirement has another threshold than in System at some point
 	missesOtherLimit bool // at some point, a requirement on another measure than data loss is missed
@@ -283,7 +284,7 @@ func (s *Sweep) Document(width int) *layout.Document {
 	for _, m := range s.Measures {
 		table.Footnotes = append(table.Footnotes, lists.WithoutEmpty(s.countingNote(m))...)
 	}
-	if more := evaluated - len(services) - len(unaffected); more > 0 {
+	if more := evaluated + s.Skipped - len(services) - len(unaffected); more > 0 {
 		footnote := quantity.Plural(more, "1 more service: see --all", "%d more services: see --all")
 		table.Footnotes = append(table.Footnotes, footnote)
 	}
