@@ -37,10 +37,10 @@ const ballastSize = 160 << 20
 // ballast is setUpCollector, which only the first call runs.
 var ballast = sync.OnceValue(setUpCollector)
 
-// setUpCollector sets gcPercent, and returns the allocation of ballastSize bytes. If the user has set GOGC, it changes
-// nothing and returns nil.
+// setUpCollector sets gcPercent, and returns the allocation of ballastSize bytes. If the user has set GOGC or
+// GOMEMLIMIT, it changes nothing and returns nil.
 func setUpCollector() []byte {
-	if os.Getenv("GOGC") != "" {
+	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		return nil
 	}
 	debug.SetGCPercent(gcPercent)

@@ -51,11 +51,15 @@ func TestOverdue(t *testing.T) {
 func TestGarbageCollector(t *testing.T) {
 	const chosen = 250
 	defer debug.SetGCPercent(debug.SetGCPercent(chosen))
-	for variable, want := range map[string]int{"": gcPercent, "250": chosen} {
-		t.Setenv("GOGC", variable)
-		size := len(setUpCollector())
-		if got := debug.SetGCPercent(chosen); got != want || size > 0 != (variable == "") {
-			t.Errorf("GOGC=%s: got %d %% and a ballast of %d bytes, want %d %%", variable, got, size, want)
+	for _, c := range []struct {
+		gogc, limit string
+		want        int
+	}{{want: gcPercent}, {gogc: "250", want: chosen}, {limit: "100MiB", want: chosen}} {
+		t.Setenv("GOGC", c.gogc)
+		t.Setenv("GOMEMLIMIT", c.limit)
+		hasBallast := setUpCollector() != nil
+		if got := debug.SetGCPercent(chosen); got != c.want || hasBallast != (got == gcPercent) {
+			t.Errorf("%+v: got %d %%, with ballast: %v", c, got, hasBallast)
 		}
 	}
 }

@@ -14,10 +14,7 @@ import (
 // Chart draws a measure of the sweep against its first param. With two params, it shows only one service: the first
 // whose verdict they change, or else the main one among those that they affect.
 func (s *Sweep) Chart() *chart.Curves {
-	s = s.asShown()
-	if !s.missesOtherLimit { // A chart has room only for the measure that is missed.
-		s = s.withDurability()
-	}
+	s = s.asDrawn()
 	whole := s
 	measure := s.drawnMeasure()
 	if measured := s.servicesWith(measure); s.choosesMeasures() && len(measured) > 0 {
@@ -53,6 +50,14 @@ func (s *Sweep) Chart() *chart.Curves {
 	}
 	g.SetVerdicts(whole.pointsWith(model.Fail, isUndrawn), whole.pointsWith(model.Undecided, isUndrawn))
 	return g
+}
+
+// asDrawn is asShown for the chart, which has room only for the measure that is missed.
+func (s *Sweep) asDrawn() *Sweep {
+	if s.missesOtherLimit {
+		return s.asShown()
+	}
+	return s.asShown().withDurability()
 }
 
 // drawnMeasure returns the first measure. If nines has chosen the measures, it skips those that no service with a changing

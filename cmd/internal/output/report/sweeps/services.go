@@ -33,11 +33,16 @@ func (s *Sweep) compareServices(measures []model.Measure) (evaluated []string, d
 	return evaluated, differs
 }
 
-// AffectsMain reports whether the params affect a main service, so that the table shows no other.
-func (s *Sweep) AffectsMain() bool {
-	s = s.asShown().withDurability()
-	_, differs := s.compareServices(s.Measures)
-	return slices.ContainsFunc(s.Subjects.Services, func(name string) bool { return differs[name] || s.changesValuesOf(name) })
+// AffectsMain reports whether the params affect a main service in the table, and in the chart if there is one. Neither shows
+// another service then.
+func (s *Sweep) AffectsMain(hasChart bool) bool {
+	affects := func(s *Sweep, isAffected func(service string) bool, measures ...model.Measure) bool {
+		_, differs := s.compareServices(measures)
+		return slices.ContainsFunc(s.Subjects.Services, func(name string) bool { return differs[name] || isAffected(name) })
+	}
+	table, drawn := s.asShown().withDurability(), s.asDrawn()
+	return affects(table, table.changesValuesOf, table.Measures...) &&
+		(!hasChart || affects(drawn, drawn.changesVerdictOf, drawn.drawnMeasure()))
 }
 
 // changesVerdictOf reports whether a service has different verdicts at different points.
