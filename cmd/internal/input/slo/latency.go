@@ -41,6 +41,9 @@ var (
 	// limitInText matches a time limit in a sentence. Its groups are the number and the unit.
 	limitInText = regexp.MustCompile(`(?i)(?:\b(?:within|under|below|(?:less|faster|slower|longer) than)|<=?)\s*` +
 		`(\d*\.?\d+)\s*(?:(ms|msecs?|millis\w*)|s|secs?|seconds?)\b`)
+	// otherNumber matches what only looks like such a limit: an error budget, or a class of HTTP statuses.
+	otherNumber = regexp.MustCompile(`(?i)\b[345]00s\b|` +
+		`(?:s|sec|second)\s+(?:(?:of\s+)?(?:downtime|outage|unavailab)|(?:per|an?|each)\s+(?:hour|day|week|month|quarter|year))`)
 	// identifier matches the name of a metric, a label or a function.
 	identifier = regexp.MustCompile(`\b[A-Za-z_][\w.]*`)
 	// thresholdQuery matches Datadog's count of the values of a distribution below or above a limit.
@@ -92,7 +95,7 @@ func (s *SLO) findTimeLimit(indicator *yaml.Node, description string, otherNames
 	case speedInName.MatchString(s.wordsOf(strings.Join(append(otherNames, s.Name), " "))):
 		s.timeHint = "name"
 	}
-	if m := limitInText.FindStringSubmatch(description); m != nil {
+	if m := limitInText.FindStringSubmatch(otherNumber.ReplaceAllString(description, "_")); m != nil {
 		s.timeHint = cmp.Or(s.timeHint, "description")
 		s.timeLimit = m[1] + "s"
 		if isMilliseconds := m[2] != ""; isMilliseconds {

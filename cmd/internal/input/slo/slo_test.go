@@ -152,6 +152,11 @@ func TestTimeLimitInDescription(t *testing.T) {
 		"99% of requests succeed within 30 days":        "",
 		"A probe runs every 30s, and has a 5s timeout.": "",
 		"Responses with a status below 500 succeed.":    "",
+		"Responses below 500s count as good.":           "",
+		"Less than 2592 seconds of downtime.":           "",
+		"Down for under 86s per day":                    "",
+		"Sent within 2 seconds of the order":            "description 2s",
+		"Under 9s of downtime, and answers within 1s":   "description 1s",
 		"Availability. Latency has its own SLO.":        "",
 	} {
 		for _, format := range formats {
