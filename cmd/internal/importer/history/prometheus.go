@@ -152,11 +152,10 @@ func syntaxErrorOffset(text []byte, start int) int {
 
 // seriesOf converts the points of a Prometheus error ratio to a Series with one sample for each point. A sample ends
 // at its point's time, and starts one step earlier, but not before the previous point. The points' times and step are
-// in milliseconds. It warns if the mean value is above 0.5, because the points then look like an availability.
+// in milliseconds.
 func (r *seriesReader) seriesOf(points []promPoint, step float64) *Series {
 	origin := points[0].time - step
 	s := &Series{Origin: time.UnixMilli(int64(origin)).UTC()}
-	sum := 0.0
 	previous := origin
 	for _, p := range points {
 		start := max(previous, p.time-step)
@@ -166,11 +165,6 @@ func (r *seriesReader) seriesOf(points []promPoint, step float64) *Series {
 			Failed: p.share,
 		})
 		previous = p.time
-		sum += p.share
-	}
-	if mean := sum / float64(len(points)); mean > 0.5 {
-		r.Report(model.Warning, "W159", model.Pos{File: r.file}, "If it is, query `1 - (...)` instead.",
-			"The series may be an availability and not an error ratio, because its mean is %.3g.", mean)
 	}
 	return s
 }

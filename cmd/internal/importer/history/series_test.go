@@ -195,7 +195,6 @@ func TestSeriesProblems(t *testing.T) {
 		{matrix("[60,\"0\"],\n[120,\"5\"]"), "E154 2 not an error ratio"},
 		{matrix("[60,\"0\"],\n\n[120]"), "E154 3 not a Unix time"},
 		{matrix("[60,\"0\"],\n[60,\"1\"],[120,\"0\"]"), "E154 2 two different values"},
-		{matrix(`[60,"1"],[120,"0.99"]`), "W159 0 may be an availability"},
 	} {
 		_, problems := ReadSeries("sli", []byte(c.text), Reading{})
 		want := strings.SplitN(c.want, " ", 3)
