@@ -248,3 +248,51 @@ func TestLargeModel(t *testing.T) {
 		}
 	}
 }
+
+// TestManyEqualGroups needs more replicas in each of many groups, which is one change.
+func TestManyEqualGroups(t *testing.T) {
+	text := "component pod { fails every 20d repair 1h }\nservice s0 { runs pod x 2 }\n"
+	for i := 1; i < 14; i++ {
+		text += fmt.Sprintf("service s%d { runs pod x 2  needs s%d }\n", i, i-1)
+	}
+	if changes := planOf(t, text, Options{Allowed: 1e-6}).Whole.Changes; len(changes) != 1 {
+		t.Errorf("got %q, want one change", actionsOf(changes))
+	}
+}
+
+// TestSmallGains needs more replicas in each of ten groups, none of which causes 1 % of the downtime.
+func TestSmallGains(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	text := `domain zone[3] { fails every 2y repair 2h }
+component pod { fails restart every 20d repair 30s }
+component db { fails every 120d repair 25m }
+service s0 { needs db }
+`
+	for i := 1; i <= 10; i++ {
+		text += fmt.Sprintf("service s%d { runs 2 of pod x 3 in zone  needs s%d }\n", i, i-1)
+	}
+	if found := planOf(t, text, Options{Allowed: 2.93e-6}); found.Status != model.Pass || len(found.Whole.Changes) != 2 {
+		t.Errorf("got %q, want a second db and more replicas in all groups", actionsOf(found.Whole.Changes))
+	}
+}
+
+// TestLongPlan needs more fixes than a large model is first searched with.
+func TestLongPlan(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	text := "service top { needs s0 }\nservice s55 { fails every 1e6d repair 1h }\n"
+	for i := range 55 {
+		days := 1e6
+		if i < 20 {
+			days = 100 + float64(i)
+		}
+		text += fmt.Sprintf("component db%d { fails every %gd repair 1h }\nservice s%[1]d { needs db%[1]d, s%[3]d }\n", i, days, i+1)
+	}
+	allowed := 0.0 // the downtime of the last six, and half of another
+	for days := 114.0; days < 120; days++ {
+		allowed += 1 / (24 * days)
+	}
+	changes := planOf(t, text, Options{Allowed: allowed + 0.5/(24*113)}).Whole.Changes
+	if len(changes) != 14 || slices.ContainsFunc(changes, func(c summary.PlannedChange) bool { return c.Change != model.OneMore }) {
+		t.Errorf("got %q, want 14 spares", actionsOf(changes))
+	}
+}
