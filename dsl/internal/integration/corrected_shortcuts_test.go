@@ -42,7 +42,7 @@ func TestTrialsWhileWaiting(t *testing.T) {
 		return sum / total
 	}
 	const crewed = "component vm { fails every 50d repair 1d }\ncrew ops x 1 { repairs web.vm }\n"
-	once := func(down float64) float64 { return 1 - math.Pow(1-trial, down) }
+	once := func(down float64) float64 { return down * trial }
 	twice := func(down float64) float64 { return once(down) * once(down) }
 	checkUnavailability(t, crewed+fmt.Sprintf(web, "")+"service s { needs web }", expected(once), 1e-3)
 	checkUnavailability(t, crewed+fmt.Sprintf(web, "")+"service s { calls web retry 1 }", expected(twice), 1e-2)

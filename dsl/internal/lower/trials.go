@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"maps"
 	"math"
 	"slices"
 
@@ -47,23 +46,12 @@ func (l *Graph) CountTrials() {
 		if n.Kind != model.Pool || n.Health == nil || n.Health.Gap == 0 || n.Retry > 0 || len(n.Children) == n.K {
 			continue
 		}
-		members := map[int]int{} // by part with trials apart: the members that go down with it
-		for _, member := range l.memberComponents(&n) {
-			for _, part := range l.sys.WithEnclosing(member) {
-				if l.trialsApart[part] && (n.Reconnects == 0 || l.sys.Parts[part].CanHang()) {
-					members[part]++
-				}
-			}
-		}
-		if len(members) == 0 {
+		trials := l.addTrials(&n)
+		if trials == model.None {
 			continue
 		}
 		moved := l.add(n, n.Pos)
-		series := model.NewNode(model.Series, moved)
-		for _, part := range slices.Sorted(maps.Keys(members)) {
-			share := trialShare(n.Health, &l.sys.Parts[part]) * float64(members[part]) / float64(len(n.Children))
-			series.Children = append(series.Children, l.addTrialLoss(moved, part, share))
-		}
+		series := model.NewNode(model.Series, moved, trials)
 		series.Name = n.Name
 		series.Pos = n.Pos
 		series.View = &model.View{Of: moved}
@@ -71,19 +59,51 @@ func (l *Graph) CountTrials() {
 	}
 }
 
-// addTrialLoss adds a node that loses a share of the requests to pool while a part is down by a failure of its own.
-func (l *Graph) addTrialLoss(pool, part int, share float64) int {
-	pos := l.sys.Nodes[pool].Pos
+// addTrials adds a node that fails the trial requests of pool, or returns model.None if no trials are apart. A request is
+// meant for only one member, so replicas can share the call that decides whether it is a trial.
+func (l *Graph) addTrials(pool *model.Node) int {
+	type kind struct {
+		name  string
+		share float64
+	}
+	calls := map[kind]int{}
+	mix := model.NewNode(model.Mix)
+	members := l.memberComponents(pool)
+	for _, member := range members {
+		losses := model.NewNode(model.Series)
+		for _, part := range l.sys.WithEnclosing(member) {
+			p := &l.sys.Parts[part]
+			if !l.trialsApart[part] || pool.Reconnects > 0 && !p.CanHang() {
+				continue
+			}
+			k := kind{name: model.Unindexed(p.Name), share: trialShare(pool.Health, p)}
+			if _, exists := calls[k]; !exists {
+				namesake := model.NewNode(model.Series)
+				namesake.Name = model.Name{Role: "trial requests", Declared: k.name}.String()
+				trial := model.NewNode(model.Called, l.add(namesake, pool.Pos))
+				trial.Call = &model.Call{Network: model.None, Errors: model.ProbOf(k.share)}
+				calls[k] = l.add(trial, pool.Pos)
+			}
+			losses.Children = append(losses.Children, l.addTrialLoss(calls[k], part))
+		}
+		mix.Children = append(mix.Children, l.add(losses, pool.Pos))
+	}
+	if len(calls) == 0 {
+		return model.None
+	}
+	mix.Shares = slices.Repeat([]model.Prob{oneIn(len(members))}, len(members))
+	return l.add(mix, pool.Pos)
+}
+
+// addTrialLoss adds a node that fails with the call trial while a part is down by a failure of its own.
+func (l *Graph) addTrialLoss(trial, part int) int {
+	pos := l.sys.Nodes[trial].Pos
 	leafOf := func(part int) int {
 		leaf := model.NewNode(model.Leaf)
 		leaf.Part = part
 		return l.add(leaf, pos)
 	}
-	namesake := model.NewNode(model.Series)
-	namesake.Name = model.Name{Role: "trial requests", Declared: model.Unindexed(l.sys.Parts[part].Name)}.String()
-	trial := model.NewNode(model.Called, l.add(namesake, pos))
-	trial.Call = &model.Call{Network: model.None, Errors: model.ProbOf(share)}
-	escapes := []int{leafOf(part), l.add(trial, pos)}
+	escapes := []int{leafOf(part), trial}
 	p := &l.sys.Parts[part]
 	for _, other := range append([]int{p.Place}, p.Causes...) {
 		if other != model.None {
