@@ -93,6 +93,15 @@ func TestSoftCallersOfShortcuts(t *testing.T) {
 	for t, name := range modeltest.Rows(t, 1, unboundedShortcuts) {
 		m := readShortcutModel(t, filepath.Join(shortcutFolder, name+".nines"))
 		m.text += "service caller { fails every 1y repair 1h  optional " + m.service + " }\n"
+		if name == "many-copies" { // On any routes, the caller is degraded while a cell has failed undetected.
+			m.service = "caller"
+			m.measure = model.Degraded
+			want := (1 - math.Pow(0.99, 11)) * model.Year / (model.Year + 3600)
+			if v := m.eval(t, m.written(t, "")); v.Method != "exact" || math.Abs(v.Value/want-1) > 1e-6 {
+				t.Errorf("%s: got %v, want exactly %g", name, v, want)
+			}
+			continue
+		}
 		for requirement, want := range map[string]string{"degraded <= 50%": "undecided", "availability >= 99.9%": "pass"} {
 			if got := m.verdict(t, "require caller."+requirement); got != want {
 				t.Errorf("%s: `%s` has the verdict %q, want %q", name, requirement, got, want)

@@ -96,6 +96,8 @@ func (l *Graph) markSoftCallers() {
 			errors[taken.Node] = model.SoftError{Why: taken.Why()}
 		}
 	}
+	// Copies are fully healthy if all that get requests are, however these are divided.
+	maps.DeleteFunc(errors, func(_ int, e model.SoftError) bool { return e.Why == model.UnevenRoutes })
 	if len(errors) == 0 {
 		return
 	}
