@@ -196,6 +196,7 @@ func TestSeemsReached(t *testing.T) {
 func TestClosedPeriod(t *testing.T) {
 	for requirement, want := range map[string]bool{
 		"reliability(4h) >= 99%": true, "reliability(8h) >= 99%": true, "reliability(1d) >= 99%": false, "availability >= 99%": false,
+		"reliability >= 99%\nmission 4h": true, "reliability >= 99%": false,
 	} {
 		sys := load(t, "service job { fails every 100h repair 1h  hours mon-fri 08:00-18:00 }\nrequire job."+requirement)
 		if doubts := Doubts(sys, &sys.Requirements[0], nil); (doubts != nil) != want {
