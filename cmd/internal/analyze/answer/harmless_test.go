@@ -2,6 +2,7 @@ package answer
 
 import (
 	"context"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -90,5 +91,18 @@ standby s { a, b  detect 5m  switch 10m }`)
 	}
 	if found.List[0].Importance != nil {
 		t.Error("the importance measures are still the solver's")
+	}
+}
+
+// TestHarmlessFailuresInSmallDiagrams has a model whose diagram takes a gigabyte once its pods never fail.
+func TestHarmlessFailuresInSmallDiagrams(t *testing.T) {
+	sys := load(t, `component pod { fails every 5d repair 1h capacity 100 rps }
+		service a { demand 1500 rps  runs pod x 20 detect 30s }`)
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	got := solveWithMembers(t.Context(), withoutFailuresOf(sys.Cases[0].System, busiestKind(sys)), []string{"a"})
+	runtime.ReadMemStats(&after)
+	if megabytes := (after.TotalAlloc - before.TotalAlloc) >> 20; megabytes > 200 {
+		t.Errorf("got %d results from %d MB", len(got), megabytes)
 	}
 }

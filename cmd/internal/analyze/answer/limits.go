@@ -98,7 +98,7 @@ var limits = [...]limit{
 	sketch:        {events: 400_000 / shortPerSketch, until: 0.01},
 	closeVerdict:  {events: 16_000_000, until: 0.001},
 	closeChange:   {events: budget, until: 0.002},
-	crossCheck:    {share: 0.1, inexact: inexactWork, noBounds: true, events: 200_000, until: 0.01},
+	crossCheck:    {share: 0.1, inexact: inexactWork, nodes: 300_000, noBounds: true, events: 200_000, until: 0.01},
 	fixTrial:      {share: 0.05, noBounds: true, events: 1_200_000, until: 0.02},
 	outageCauses:  {share: 0.1, inexact: inexactWork, noBounds: true},
 	distributions: {events: 1_500_000, until: defaultUntil},
