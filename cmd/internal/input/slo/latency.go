@@ -42,8 +42,9 @@ var (
 	limitInText = regexp.MustCompile(`(?i)(?:\b(?:within|under|below|(?:less|faster|slower|longer) than)|<=?)\s*` +
 		`(\d*\.?\d+)\s*(?:(ms|msecs?|millis\w*)|s|secs?|seconds?)\b`)
 	// otherNumber matches what only looks like such a limit: an error budget, or a class of HTTP statuses.
-	otherNumber = regexp.MustCompile(`(?i)\b[345]00s\b|` +
-		`(?:s|sec|second)\s+(?:(?:of\s+)?(?:downtime|outage|unavailab)|(?:per|an?|each)\s+(?:hour|day|week|month|quarter|year))`)
+	otherNumber = regexp.MustCompile(`(?i)\b(?:responses|status(?:es)?|codes)\s+below\s+[45]00s\b|` +
+		`\d\s*(?:s|secs?|seconds?)\s+(?:of\s+)?(?:downtime|outage|unavailab)|` +
+		`\b(?:down|downtime|unavailable)\s+(?:for\s+|of\s+)?(?:under|below|less than|<=?)`)
 	// identifier matches the name of a metric, a label or a function.
 	identifier = regexp.MustCompile(`\b[A-Za-z_][\w.]*`)
 	// thresholdQuery matches Datadog's count of the values of a distribution below or above a limit.
