@@ -249,14 +249,17 @@ func TestLargeModel(t *testing.T) {
 	}
 }
 
-// TestManyEqualGroups needs more replicas in each of many groups, which is one change.
+// TestManyEqualGroups needs more replicas in each of many groups, which is one change. Each group is down 4.3e-6
+// of the time, so a looser target needs only two of them to grow.
 func TestManyEqualGroups(t *testing.T) {
 	text := "component pod { fails every 20d repair 1h }\nservice s0 { runs pod x 2 }\n"
 	for i := 1; i < 14; i++ {
 		text += fmt.Sprintf("service s%d { runs pod x 2  needs s%d }\n", i, i-1)
 	}
-	if changes := planOf(t, text, Options{Allowed: 1e-6}).Whole.Changes; len(changes) != 1 {
-		t.Errorf("got %q, want one change", actionsOf(changes))
+	for allowed, want := range map[float64]int{1e-6: 1, 5.4e-5: 2} {
+		if changes := planOf(t, text, Options{Allowed: allowed}).Whole.Changes; len(changes) != want {
+			t.Errorf("%g: got %q, want %d changes", allowed, actionsOf(changes), want)
+		}
 	}
 }
 
