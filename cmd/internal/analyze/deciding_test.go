@@ -1,9 +1,11 @@
 package analyze
 
 import (
+	"runtime"
 	"testing"
 
 	"nines/cmd/internal/input/load"
+	"nines/model/modeltest"
 )
 
 // TestDecidingParam has a param of each unit. The last two are the limit itself, and have no effect.
@@ -31,5 +33,18 @@ func TestDecidingParam(t *testing.T) {
 		if got != want {
 			t.Errorf("got %q, want %q for\n%s", got, want, text)
 		}
+	}
+}
+
+// TestDecidingParamInSmallDiagrams has a param for the replicas of 30 services. With twice as many, their diagram takes gigabytes.
+func TestDecidingParamInSmallDiagrams(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	a, _ := analyzerOf(t, "../../../examples/microservices.nines", "").Requiring([]string{"storefront"}, 1e-5)
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	d := a.DecidingParam(t.Context(), "storefront")
+	runtime.ReadMemStats(&after)
+	if megabytes := (after.TotalAlloc - before.TotalAlloc) >> 20; d != nil || megabytes > 400 {
+		t.Errorf("got %+v from %d MB", d, megabytes)
 	}
 }
