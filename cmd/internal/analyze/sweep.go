@@ -1,6 +1,7 @@
 package analyze
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -68,4 +69,35 @@ func (a *Analyzer) MainTargets(points []*compiled.Model) []string {
 		return nil
 	}
 	return main
+}
+
+// NoiseCanMislead reports whether two points have different values of one of the measures, whose order the noise of a
+// simulation leaves open. Only then does Align help. It narrows the differences, but can widen the values.
+func NoiseCanMislead(points []*Analyzer, measures []model.Measure) bool {
+	type column struct {
+		target  string
+		measure model.Measure
+	}
+	values := map[column][]model.Estimate{}
+	isSimulated := map[column]bool{}
+	for _, point := range points {
+		for _, r := range point.knownResults() {
+			for _, m := range measures {
+				if v, known := r.Find(m); known {
+					c := column{r.Target.Name, m}
+					values[c] = append(values[c], v.Bounds())
+					isSimulated[c] = isSimulated[c] || v.Method == model.Simulated
+				}
+			}
+		}
+	}
+	for c, list := range values {
+		slices.SortFunc(list, func(x, y model.Estimate) int { return cmp.Compare(x.Low, y.Low) })
+		for i := 1; isSimulated[c] && i < len(list); i++ {
+			if list[i] != list[i-1] && list[i].Low <= list[i-1].High {
+				return true
+			}
+		}
+	}
+	return false
 }

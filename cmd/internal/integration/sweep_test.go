@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/model"
 	"nines/model/modeltest"
 )
 
@@ -44,6 +45,33 @@ func TestSweepIsEval(t *testing.T) {
 		sweepIsEval(t, file, "", "unused", "1", longRun)
 		if seed%8 == 6 {
 			sweepIsEval(t, file, "", "unused", "1", "availability,reliability")
+		}
+	}
+}
+
+// TestSimulatedSweep checks that points which are far apart keep the values and intervals of eval, and that points
+// which are far closer than the noise still come in the right order.
+func TestSimulatedSweep(t *testing.T) {
+	file := saveModel(t, `param mend = 2h
+		component node { fails every 20h repair lognormal(mean mend, cv 3) }
+		service shop { runs 2 of node x 3 }
+		crew ops x 1 { repairs node }`)
+	sweepIsEval(t, file, "", "mend", "1.9h,2.1h", "availability,downtime")
+
+	var swept struct {
+		Points []struct {
+			Results []struct{ Measures map[string]model.Estimate }
+		}
+	}
+	_, out, stderr := run("sweep", file, "--vary", "mend=2.002h,2.004h,2.006h,2.008h", "--format", "json")
+	if err := json.Unmarshal([]byte(out), &swept); err != nil {
+		t.Fatalf("%v\n%s", err, stderr)
+	}
+	downtime := func(point int) float64 { return swept.Points[point].Results[0].Measures["downtime"].Value }
+	for i := range 3 {
+		// Repairs take 0.1 % longer, and an outage needs two of them at once.
+		if growth := downtime(i+1)/downtime(i) - 1; growth < 0.001 || growth > 0.002 {
+			t.Errorf("after point %d, the downtime grows by %g, want 0.001 to 0.002", i, growth)
 		}
 	}
 }
