@@ -1,6 +1,7 @@
 package reach
 
 import (
+	"slices"
 	"testing"
 
 	"nines/cmd/internal/analyze/dials"
@@ -45,6 +46,10 @@ func TestSafePlans(t *testing.T) {
 			}
 			if got := s.isSafe(plan{a.fix, b.dial}); got == b.isRisky {
 				t.Errorf("the fix %v with the dial %v: safe is %v", a.fix.edits(), b.dial.edits(), got)
+			}
+			all := s.withAll(nil, []step{a.dial, b.dial})
+			if slices.Contains(all, a.dial) == a.isRisky || slices.Contains(all, b.dial) == b.isRisky {
+				t.Errorf("of the dials %v and %v, the safe ones have %v", a.dial.edits(), b.dial.edits(), all.edits())
 			}
 		}
 	}

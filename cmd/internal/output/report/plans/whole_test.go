@@ -1,0 +1,20 @@
+package plans
+
+import (
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// The headline of a plan that meets its goals does not say that the search was cut short, so the summary must.
+func TestStoppedPlanSaysSo(t *testing.T) {
+	for _, isStopped := range []bool{false, true} {
+		r := unreached()
+		r.Whole = &summary.WholePlan{System: r.System, Status: model.Pass, MeetsGoals: true, IsStopped: isStopped}
+		if got := strings.Join(r.wholeSummary(), " "); strings.Contains(got, "a better plan may exist") != isStopped {
+			t.Errorf("stopped: %v: got %q", isStopped, got)
+		}
+	}
+}
