@@ -72,3 +72,38 @@ func TestRareRoutesLeaveTheGridFine(t *testing.T) {
 		t.Errorf("the usual route has %d points, and a rare one %d", sizes[usual], sizes[0])
 	}
 }
+
+// TestDoubtOnlyIfExactInputsCannotDecide has answers that are all in time, so the late requests are the 10 % that fail.
+// Hangs may add 4 %. Half of the first tries fail, and may lack a retry for 2 % of the time, which is 1 % either way.
+// With exact inputs, 9 % to 15 % would thus be late.
+func TestDoubtOnlyIfExactInputsCannotDecide(t *testing.T) {
+	steps := []model.LatencyStep{
+		{Law: dist.Fixed{}},
+		{Steps: []int{0}, Tries: &model.Tries{Retry: 1, Succeeds: 0.5, Rejected: 0.5}},
+		{Steps: []int{1}, Stalls: 0.04},
+	}
+	for _, test := range []struct {
+		allowed, inputError float64
+		wantsDoubt          bool
+	}{
+		{allowed: 0.089, inputError: 0.005},
+		{allowed: 0.091, inputError: 0.005, wantsDoubt: true},
+		{allowed: 0.149, inputError: 0.005, wantsDoubt: true},
+		{allowed: 0.151, inputError: 0.005},
+		{allowed: 0.12, inputError: 0.029, wantsDoubt: true},
+		{allowed: 0.12, inputError: 0.031}, // the inputs leave more open than the calculation
+		{allowed: 0.2, wantsDoubt: true},   // they cannot be more precise
+	} {
+		c := &Calculation{routing: findRoutes(steps), limit: 1, allowed: test.allowed, pools: map[int]int{1: 1}}
+		failed := model.Value{Value: 0.1, Method: model.Simulated, Bounded: true}
+		failed.Low, failed.High = 0.1-test.inputError, 0.1+test.inputError
+		got := c.Answer([]model.Value{failed, {Value: 0.02, Method: model.Exact}})
+		if (got.Doubt != nil) != test.wantsDoubt || got.Doubt != nil && *got.Doubt != hangs {
+			t.Errorf("%+v: got the doubt %v", test, got.Doubt)
+		}
+		low, high := 0.09-test.inputError, 0.15+test.inputError
+		if late := got.Value.Complement; math.Abs(late.Low-low) > 1e-9 || math.Abs(late.High-high) > 1e-9 {
+			t.Errorf("%+v: %g to %g are late, want %g to %g", test, late.Low, late.High, low, high)
+		}
+	}
+}
