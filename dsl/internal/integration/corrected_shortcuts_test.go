@@ -74,7 +74,7 @@ func TestRiseBetweenServices(t *testing.T) {
 // TestRoutesWithTimes compares failovers between active members with formulas, which are right to 0.4%.
 func TestRoutesWithTimes(t *testing.T) {
 	const faulty = "service b { errors 10% }\n"
-	for t, c := range modeltest.Rows(t, 1, []struct {
+	for t, c := range modeltest.Rows(t, 2, []struct {
 		text string
 		want float64
 	}{
@@ -82,6 +82,12 @@ func TestRoutesWithTimes(t *testing.T) {
 			text: faulty + `service a { fails every 100h repair fixed(1h) }
 				service s { runs 1 of (a, b) health check every 1m fall 2 rise 120 }`,
 			want: 0.05 + (0.5*1.5+0.05*178)/6060,
+		},
+		{ // The same times apply if a only falls below its threshold, and so still answers half of its requests.
+			text: faulty + `component db { fails every 100h repair fixed(1h) }
+				service a { needs db else 50%  up at 90% }
+				service s { runs 1 of (a, b) health check every 1m fall 2 rise 120 }`,
+			want: 0.05 + (0.25*1.5+0.05*178)/6060,
 		},
 		{ // a fails half of its requests for 1.5 minutes. b then gets them for 58.5 minutes, and for 9.5 after the repair.
 			text: faulty + `component db { fails every 10h repair fixed(1h) }
