@@ -2,6 +2,7 @@ package analytic_test
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"nines/dsl/edit"
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/modeltest"
 )
 
 // outline loads the model in text and returns the result of analytic.Outline for its service shop, with cut sets and
@@ -201,5 +203,52 @@ require shop survives any zone`
 	analytic.Advise(t.Context(), sys, []*model.Verdict{&v}, opts)
 	if v.Remedy == nil || v.Remedy.Change != model.SpreadOut || !v.Enough {
 		t.Errorf("got the remedy %v, enough: %t", v.Remedy, v.Enough)
+	}
+}
+
+// rowsAndColumns returns a grid of components. One service needs one of each row, and another one of each column. So
+// each has a cut set for each line, and a diagram with a node for each component. A diagram of both has about 2^size
+// times as many nodes.
+func rowsAndColumns(t *testing.T, size int) *model.System {
+	var text strings.Builder
+	var rows, columns []string
+	for i := range size {
+		var row, column []string
+		for j := range size {
+			fmt.Fprintf(&text, "component c%d_%d { fails every %dd repair 1h }\n", i, j, 10+i*size+j)
+			row = append(row, fmt.Sprintf("c%d_%d", i, j))
+			column = append(column, fmt.Sprintf("c%d_%d", j, i))
+		}
+		rows = append(rows, "1 of ("+strings.Join(row, ", ")+")")
+		columns = append(columns, "1 of ("+strings.Join(column, ", ")+")")
+	}
+	// The errors keep it from being a plain fault tree, for which several orders of the variables would be tried.
+	fmt.Fprintf(&text, "service rows { errors 1%%  needs %s }\n", strings.Join(rows, ", "))
+	fmt.Fprintf(&text, "service columns { needs %s }\n", strings.Join(columns, ", "))
+	return parse(t, text.String())
+}
+
+// TestSharedDiagramOfOutlinesIsLimited checks that the attempt to share a diagram ends early, and within MaxNodes.
+func TestSharedDiagramOfOutlinesIsLimited(t *testing.T) {
+	for _, c := range []struct {
+		size, maxNodes int
+		wantCuts       string
+	}{
+		{size: 14, wantCuts: "14"},                // A shared diagram would have millions of nodes.
+		{size: 4, maxNodes: 8, wantCuts: "<nil>"}, // Even one service needs 16 nodes.
+	} {
+		sys := rowsAndColumns(t, c.size)
+		opts := analytic.ExplainOptions{Options: analytic.Options{MaxNodes: c.maxNodes}}
+		modeltest.LimitWork(t, fmt.Sprint("a grid of size ", c.size), 50, func() {
+			outlines, err := analytic.Outline(t.Context(), sys, opts)
+			if err != nil || len(outlines) != 2 {
+				t.Fatalf("got %d outlines and the error %v", len(outlines), err)
+			}
+			for _, x := range outlines {
+				if got := fmt.Sprint(x.Cuts.Count); got != c.wantCuts {
+					t.Errorf("size %d: %s has %s cut sets, want %s", c.size, x.Target.Name, got, c.wantCuts)
+				}
+			}
+		})
 	}
 }
