@@ -13,6 +13,8 @@ func TestLatencyOfEachKindOfFailedTry(t *testing.T) {
 	const (
 		uneven   = "component pod { never fails  answers in uniform(0s, 400ms) }\n"
 		faulty   = "component pod { never fails  errors 10%  answers in fixed(245ms) }\n"
+		depleted = `component pod { availability 80%  errors 50%  answers in fixed(245ms) }
+			service live { runs pod x 3 retry 2 }`
 		fallback = `
 			component canned { never fails  answers in fixed(10ms) }
 			service shop { needs live else canned }`
@@ -30,6 +32,10 @@ func TestLatencyOfEachKindOfFailedTry(t *testing.T) {
 		// Of the first tries, 40 % succeed, 20 % are rejected at once, and 40 % time out.
 		{"both before the retry of a pool", `component pod { never fails  errors 20%  answers in uniform(0s, 400ms) }
 			service shop { runs pod x 2 timeout 200ms retry 1 }`, 1 - (0.4 + 0.2*0.4 + 0.4*0.8*50/400)},
+		// The pool fails a request if each of its pods is down or gives an error. A second attempt comes too late.
+		{"a caller's retry with pods down", depleted + "\nservice shop { needs live retry 1 }", math.Pow(0.2+0.8*0.5, 3)},
+		// So does the fallback, unless all pods are down, which takes no time.
+		{"a fallback with pods down", depleted + fallback, math.Pow(0.2+0.8*0.5, 3) - math.Pow(0.2, 3)},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			sys, diagnostics := dsl.Load("m.nines", []byte(test.model+"\nrequire shop answers within 250ms"), dsl.Options{})
@@ -40,6 +46,9 @@ func TestLatencyOfEachKindOfFailedTry(t *testing.T) {
 			found, err := answer.Engines{}.Decide(t.Context(), sys, answer.Requirements(sys, nil), opts)
 			if err != nil {
 				t.Fatal(err)
+			}
+			if found.Verdicts[0].Value == nil {
+				t.Fatalf("no value in %+v", found.Verdicts[0])
 			}
 			inTime := found.Verdicts[0].Value.Bounds()
 			if low, high := 1-inTime.High, 1-inTime.Low; math.Abs(low-test.want) > 1e-4 || math.Abs(high-test.want) > 1e-4 {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 )
 
 // TestTablesAreUnderstood checks the failures, lost minutes and minutes of uptime of each component, or a diagnostic.
@@ -70,6 +71,34 @@ func TestTablesAreUnderstood(t *testing.T) {
 			got += d.Summary + d.Help
 		}
 		if !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+// TestInvertedStates logs two components for an hour. Each is down from the start for some minutes.
+func TestInvertedStates(t *testing.T) {
+	for _, c := range []struct {
+		name, column string
+		downA, downB int
+		want         string // or "" for no error
+	}{
+		{"one is mostly down", "state", 40, 10, ""},
+		{"half of the time", "state", 20, 40, ""},
+		{"most of the time", "state", 50, 22, "down for 60 % of the time"},
+		{"a header that says what 1 means", "up", 50, 22, ""},
+	} {
+		log := fmt.Sprintf("url,timestamp,%s\na,@00:00,0\na,@00:%02d,1\na,@01:00,1\nb,@00:00,0\nb,@00:%02d,1\nb,@01:00,1",
+			c.column, c.downA, c.downB)
+		h, found := Read("i.csv", []byte(strings.ReplaceAll(log, "@", "2025-01-01 ")), Reading{})
+		if h == nil {
+			t.Fatal(c.name, found)
+		}
+		got := ""
+		for _, d := range h.CheckStates(time.Time{}, time.Time{}) {
+			got += d.Summary
+		}
+		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}

@@ -2,6 +2,7 @@ package webpage
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -75,4 +76,28 @@ func TestStoppedPlanKeepsItsSteps(t *testing.T) {
 	}
 	v := &pageData{Page: &Page{Improved: improved}}
 	reporttest.Contains(t, v.wholeSteps(), "add one more db", "The search was stopped early")
+}
+
+func TestBarsAreRelativeToTheLargestCause(t *testing.T) {
+	var lines []summary.CauseLine
+	var triggers []model.Cause
+	for _, share := range []float64{0.5, 0.3, 0.2} {
+		lines = append(lines, summary.CauseLine{Share: share})
+		triggers = append(triggers, model.Cause{Name: "db", Begins: model.Estimate{Value: share}})
+	}
+	sys := &model.System{Targets: []model.Target{{Name: "shop"}}}
+	r := report.New("eval", report.NewInput("shop.nines", "", nil, sys), sys)
+	v := &pageData{Page: &Page{Answer: &r}}
+	for _, panel := range []*htmlTable{
+		causesPanel("Causes", "Share", lines, func(c summary.CauseLine) string { return c.Percent }),
+		v.triggersPanel(triggers),
+	} {
+		var got []float64
+		for _, row := range panel.Rows {
+			got = append(got, row[1].Bar)
+		}
+		if want := []float64{100, 60, 40}; !slices.Equal(got, want) {
+			t.Errorf("%s: the bars are %v %% long, want %v", panel.Head[0].Text, got, want)
+		}
+	}
 }
