@@ -131,6 +131,56 @@ func TestSoftCallerOfEstimatedShortcut(t *testing.T) {
 	}
 }
 
+// TestSoftPoolWithShortcut has pools whose members have a second user with other settings.
+// That user changes nothing for s, so the model without it gives the right time degraded.
+func TestSoftPoolWithShortcut(t *testing.T) {
+	for name, c := range map[string]struct{ parts, soft, other string }{
+		"slowest-detector": {
+			parts: `domain zone[2] { hangs every 1000h for fixed(10m) }
+				component pod[2] in zone { never fails }
+				pool fast { pod health check every 9s timeout 1s fall 2 }`,
+			soft:  "fast",
+			other: "pool slow { pod health check every 9s timeout 5s fall 2 }\nservice batch { needs slow }",
+		},
+		"unapplied-return": {
+			parts: `domain zone[2] { fails every 9h repair 1h }
+				component pod { never fails }
+				pool checked { pod x 2 in zone health check every 5m fall 2 rise 2 }`,
+			soft:  "checked",
+			other: "service batch { runs pod x 2 in zone }",
+		},
+	} {
+		m := shortcutModel{name: name, service: "s", measure: model.Degraded}
+		m.text = c.parts + "\ncomponent vm { never fails }\nservice s { needs vm  optional " + c.soft + " }\n"
+		right := m.eval(t, m.written(t, ""))
+		v := m.eval(t, m.written(t, c.other))
+		if right.Method != "exact" || isSameValue(v.Value, right.Value) {
+			t.Errorf("%s: %v and %v test nothing", name, right, v)
+		}
+		if v.NoteCode == "N230" || !v.holds(right.Value) {
+			t.Errorf("%s: got %v, want a range that holds %g", name, v, right.Value)
+		}
+	}
+}
+
+// TestSoftPoolIsLikeSoftService checks that a service around an optional pool changes nothing about the time degraded.
+func TestSoftPoolIsLikeSoftService(t *testing.T) {
+	for t, pool := range modeltest.Rows(t, 1, []string{
+		`component pod { hangs every 1h for fixed(20s)  answers in 100ms }
+		pool p { pod x 2 retry 1 timeout 1s deadline 1100ms }`,
+		`component pod { fails restart every 10h repair fixed(1m) }
+		pool p { pod x 2 health check every 30s fall 2 rise 3  common cause 10% }`,
+	}) {
+		m := shortcutModel{name: "pool", service: "s", measure: model.Degraded, text: pool + "\ncomponent vm { never fails }\n"}
+		got := m.eval(t, m.written(t, "service s { needs vm  optional p }"))
+		want := m.eval(t, m.written(t, "service around { needs p }\nservice s { needs vm  optional around }"))
+		low, high := got.bounds()
+		if want.High == nil || math.Abs(low / *want.Low - 1) > 0.001 || math.Abs(high / *want.High - 1) > 0.001 {
+			t.Errorf("%s\ngot %v, want %v, which must have a range", pool, got, want)
+		}
+	}
+}
+
 // TestThresholdAboveManyCopies has a failover that depends on the share of failed requests at each moment. With u cells
 // up and l of them failing half of their requests, s loses at least the mean of l / 4u over l <= 0.3 u, which is 1.59%.
 // Uneven routes give 1.3%. No part is left in the best case of east.

@@ -24,8 +24,7 @@ func TestShortcutInOptionalPool(t *testing.T) {
 			component a in rack { never fails }
 			component b { never fails }
 			pool p { 1 of a, b  eject for 1m }
-			service other { demand 0.1 rps  needs p }
-			service s { optional p }`,
+			service s { demand 0.1 rps  optional p }`,
 	} {
 		targets := dsltest.Load(t, text, dsl.Options{}).Targets
 		s := targets[slices.IndexFunc(targets, func(t model.Target) bool { return t.Name == "s" })]

@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"maps"
 	"slices"
 
 	"nines/dsl/internal/walk"
@@ -51,8 +50,7 @@ func (l *Graph) markSimplifiedLoads() {
 		return
 	}
 	hard := l.sys.Hard()
-	for i := range l.sys.Targets {
-		t := &l.sys.Targets[i]
+	for _, t := range l.markable {
 		if t.Approximates(model.Availability) && t.Approximation != model.MixedPeaks {
 			continue
 		}
@@ -81,50 +79,6 @@ func (l *Graph) MarkApproximatedTargets() {
 	l.markSoftCallers()
 }
 
-// markSoftCallers passes the errors of the targets on to their soft callers. It does the same for each shortcut without an
-// estimate of its error, whose node need not belong to any target.
-func (l *Graph) markSoftCallers() {
-	errors := map[int]model.SoftError{} // by node
-	for _, t := range l.sys.Targets {
-		e := model.SoftError{Why: t.Approximation, Known: t.Error.Known, Time: t.Error.Added.Time + t.Error.Omitted.Time}
-		if t.Approximates(model.TimeUp) && (!e.Known || e.Time > 0) {
-			errors[t.Node] = e
-		}
-	}
-	for _, taken := range l.Taken {
-		if cases := shortcuts[taken.Shortcut]; cases.best > estimated || cases.worst == unknown {
-			errors[taken.Node] = model.SoftError{Why: taken.Why()}
-		}
-	}
-	// Copies are fully healthy if all that get requests are, however these are divided.
-	maps.DeleteFunc(errors, func(_ int, e model.SoftError) bool { return e.Why == model.UnevenRoutes })
-	if len(errors) == 0 {
-		return
-	}
-	nodes := slices.Sorted(maps.Keys(errors))
-	for i := range l.sys.Targets {
-		t := &l.sys.Targets[i]
-		var used []int
-		for node, isBelow := range l.sys.Below(t.Node) {
-			if isBelow {
-				used = append(used, l.sys.Nodes[node].Uses...)
-			}
-		}
-		isUsed := l.sys.Below(used...)
-		for _, node := range nodes {
-			if !isUsed[node] {
-				continue
-			}
-			e := errors[node]
-			if earlier := t.DegradedBy; earlier != nil {
-				e.Known = e.Known && earlier.Known
-				e.Time += earlier.Time
-			}
-			t.DegradedBy = &e
-		}
-	}
-}
-
 // A timingError limits the harm that a target gains or lacks because some events have only the right mean times.
 type timingError struct {
 	target         int
@@ -135,7 +89,7 @@ type timingError struct {
 // markTimingErrors adds l.timingErrors to the errors of their targets. A target keeps any other reason that it has.
 func (l *Graph) markTimingErrors() {
 	for _, e := range l.timingErrors {
-		t := &l.sys.Targets[e.target]
+		t := l.target(e.target)
 		l.Take(e.shortcut, model.None, "")
 		if !t.Approximated {
 			t.Approximate(e.shortcut.Why(), false)
@@ -167,8 +121,7 @@ func (l *Graph) markLateAnswers() {
 		isBehind := slices.ContainsFunc(n.Caches(), func(front int) bool { return sharesCallee[front] })
 		return n.Loads != nil && (sharesCallee[node] || isBehind)
 	}
-	for i := range l.sys.Targets {
-		t := &l.sys.Targets[i]
+	for _, t := range l.markable {
 		for node, isBelow := range l.sys.Below(t.Node) {
 			if isBelow && (isUnknown(node) || changesLoad(node)) {
 				t.Approximate(model.TimeoutShares, false)
@@ -179,7 +132,10 @@ func (l *Graph) markLateAnswers() {
 
 // approximate marks the targets that have a hard dependency on node. Without deviations, their error is unknown.
 func (l *Graph) approximate(s Shortcut, pessimistic bool, node int, deviations ...deviation) {
-	for _, target := range l.targetsAbove(node) {
-		l.approximateBy(target, s, pessimistic, node, deviations)
+	above := withCallers(l.sys, []int{node})
+	for i, t := range l.markable {
+		if above[t.Node] {
+			l.approximateBy(i, s, pessimistic, node, deviations)
+		}
 	}
 }

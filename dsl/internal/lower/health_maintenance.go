@@ -20,8 +20,8 @@ func (l *Graph) noteUnpausedMaintenance(d watchedPart, w watcher) {
 	}
 	reachesOthers := l.nodesAbove(func(node int) bool { return disagrees[node] })
 	reachesGroup := withCallers(l.sys, []int{w.node})
-	for i := range l.sys.Targets {
-		if node := l.sys.Targets[i].Node; reachesGroup[node] && !reachesOthers[node] {
+	for i, t := range l.markable {
+		if reachesGroup[t.Node] && !reachesOthers[t.Node] {
 			l.approximateBy(i, unpausedMaintenance, true, w.node, deviations)
 			l.ReportAt("N342", l.detectionPos(w),
 				"Results are too pessimistic, because maintenance does not pause when this group notices "+

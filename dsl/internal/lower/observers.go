@@ -225,8 +225,8 @@ func (l *Graph) noteLateWatchers(
 
 		above := walk.Reachable([]int{w.node}, graph.hardUsers)
 		deviations := l.lateDetections(part, w, applied)
-		for i := range l.sys.Targets {
-			if above[l.sys.Targets[i].Node] {
+		for i, t := range l.markable {
+			if above[t.Node] {
 				l.approximateBy(i, slowestDetector, true, w.node, deviations)
 			}
 		}
