@@ -165,9 +165,12 @@ func TestSoftPoolWithShortcut(t *testing.T) {
 
 // TestSoftPoolIsLikeSoftService checks that a service around an optional pool changes nothing about the time degraded.
 func TestSoftPoolIsLikeSoftService(t *testing.T) {
-	for t, pool := range modeltest.Rows(t, 1, []string{
+	for t, pool := range modeltest.Rows(t, 2, []string{
 		`component pod { hangs every 1h for fixed(20s)  answers in 100ms }
 		pool p { pod x 2 retry 1 timeout 1s deadline 1100ms }`,
+		`component pod { never fails }
+		pool p { pod x 3 }
+		maintenance m { takes p every 1d for 1m rolling drops 5m }`,
 		`component pod { fails restart every 10h repair fixed(1m) }
 		pool p { pod x 2 health check every 30s fall 2 rise 3  common cause 10% }`,
 	}) {
@@ -177,6 +180,31 @@ func TestSoftPoolIsLikeSoftService(t *testing.T) {
 		low, high := got.bounds()
 		if want.High == nil || math.Abs(low / *want.Low - 1) > 0.001 || math.Abs(high / *want.High - 1) > 0.001 {
 			t.Errorf("%s\ngot %v, want %v, which must have a range", pool, got, want)
+		}
+	}
+}
+
+// TestShortcutChangesLoadOfOthers has limits that the right value meets and the calculated one misses, or the reverse.
+func TestShortcutChangesLoadOfOthers(t *testing.T) {
+	// db is overloaded only while both cells are up, which is 81% of the time. It then rejects a fifth of the requests.
+	const cells = `component db { never fails  capacity 80 rps }
+		service cell { availability 90% repair 1h  capacity 60% }
+		service o { demand 100 rps  runs cell x 2  needs db }
+		`
+	// b is active for a tenth of the time, and then gets 120 rps.
+	const standby = `component a { fails every 900h repair 1s  errors 1%  capacity 116 rps }
+		component b { fails every 100h repair 1s  errors 20%  capacity 116 rps }
+		standby p { a, b }
+		`
+	for text, want := range map[string]string{
+		cells + "service s { needs db }\nrequire s.availability >= 82%":                        "undecided",
+		cells + "service s { needs db }\nrequire s.availability >= 79%":                        "pass",
+		cells + "service s { optional db }\nrequire s.degraded <= 90%":                         "undecided",
+		cells + "require o.availability >= 90%":                                                "fail",
+		standby + "service s { demand 100 rps  optional p retry 1 }\nrequire s.degraded <= 1%": "undecided",
+	} {
+		if got := (shortcutModel{name: "load"}).verdict(t, text); got != want {
+			t.Errorf("%s\ngot the verdict %q, want %q", text, got, want)
 		}
 	}
 }

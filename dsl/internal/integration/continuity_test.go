@@ -16,7 +16,10 @@ import (
 
 // A twinDesign is a model with two or three copies of a text. In that text, # is the number of the copy, and ~ marks each
 // number that is far from any real threshold. In all texts, «a|b» is a random choice, and ‹a› is only for a third copy.
-type twinDesign struct{ shared, twin string }
+type twinDesign struct {
+	shared, twin string
+	isSimplified bool // s has no estimate of its error even with equal copies, so only its values must agree
+}
 
 const alternatives = "service s { «needs r1 else r2‹ else r3›|needs r1 or r2‹ or r3›|runs 1 of (r1, r2‹, r3›) retry 1» }"
 
@@ -57,7 +60,8 @@ var twinDesigns = map[string]twinDesign{
 	"percentages with demand": {
 		shared: "component pg { fails every 30d repair 1h capacity 50 rps } pool db { pg x 2 }\n" +
 			"service front { demand 80 rps runs 1 of (r1, r2‹, r3›) } service s { demand 10 rps needs db }",
-		twin: "service r# { fails every 30d repair 1h capacity ~60% needs db }",
+		twin:         "service r# { fails every 30d repair 1h capacity ~60% needs db }",
+		isSimplified: true, // db also gets the requests that the percentages reject
 	},
 	"latencies with demand": {
 		shared: "standby g { a1, a2‹, a3› } service s { demand 50 rps calls g timeout 100ms «|retry 1» }",
@@ -146,6 +150,9 @@ func TestNearlyEqualCopies(t *testing.T) {
 					number *= []float64{0.99, 1.01}[r.IntN(2)]
 					text := with(fmt.Sprintf("%s%.6g%s", twin[:at[0]], number, twin[at[1]:]))
 					nudged := solvedWithMTTF(t, text)
+					if d.isSimplified {
+						equal.Target.Error.Known, nudged.Target.Error.Known = true, true
+					}
 					for _, m := range lawMeasures {
 						if _, isSolved := nudged.Find(m); !isSolved && m != model.Unavailability && !equal.Target.Timeless() {
 							continue // The solver may have only the downtime of a service with hours or peaks.

@@ -35,9 +35,11 @@ func (l *Graph) markable(yield func(int, *model.Target) bool) {
 	}
 }
 
+func (l *Graph) isSoft(target int) bool { return target >= len(l.sys.Targets) }
+
 func (l *Graph) target(i int) *model.Target {
-	if own := len(l.sys.Targets); i >= own {
-		return &l.softTargets[i-own]
+	if l.isSoft(i) {
+		return &l.softTargets[i-len(l.sys.Targets)]
 	}
 	return &l.sys.Targets[i]
 }

@@ -78,9 +78,8 @@ func (l *Graph) bracketCall(node int, why model.Approximation, failed *spread, a
 	if max(tries.less, tries.more) > smallLoadChange {
 		tries = nil
 	}
-	for i := range l.sys.Targets {
-		t := &l.sys.Targets[i]
-		if above[t.Node] {
+	for i, t := range l.markable {
+		if above[t.Node] && !l.isSoft(i) { // Random losses degrade no caller.
 			l.bracket(t, why, failed)
 		}
 		if overloaded[t.Node] { // Each further try can displace one request.
