@@ -44,7 +44,8 @@ var (
 	// otherNumber matches what only looks like such a limit: an error budget, or a class of HTTP statuses.
 	otherNumber = regexp.MustCompile(`(?i)\b(?:responses|status(?:es)?|codes)\s+below\s+[45]00s\b|` +
 		`\d\s*(?:s|secs?|seconds?)\s+(?:of\s+)?(?:downtime|outage|unavailab)|` +
-		`\b(?:down|downtime|unavailable|error budget):?\s+(?:(?:for|of|is|stays|must|should|be)\s+)*(?:under|below|less than|<=?)`)
+		`\b(?:down(?:\s+for)?\s+|(?:downtime|unavailable|error budget):?\s+(?:(?:for|of|is|stays?|must|should|be|per \w+)\s+)*)` +
+		`(?:under|below|less than|<=?)`)
 	// identifier matches the name of a metric, a label or a function.
 	identifier = regexp.MustCompile(`\b[A-Za-z_][\w.]*`)
 	// thresholdQuery matches Datadog's count of the values of a distribution below or above a limit.

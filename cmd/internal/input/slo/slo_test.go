@@ -157,6 +157,8 @@ func TestTimeLimitInDescription(t *testing.T) {
 		"Down less than 30 seconds in a month":          "",
 		"Downtime is less than 86 seconds per day":      "",
 		"Error budget: less than 2592 seconds":          "",
+		"Downtime per day should stay below 86 seconds": "",
+		"Drill-down must be under 2 seconds":            "description 2s",
 		"Latency budget: under 300ms":                   "description 300ms",
 		"No downtime and under 300ms":                   "description 300ms",
 		"Answered within 300ms each month":              "description 300ms",
