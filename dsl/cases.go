@@ -163,11 +163,13 @@ func (src *Source) addCases(b *builder, opts Options) {
 			add(best, nil, func(t *model.Target) bool { return t.Approximated && !t.Error.Known })
 		}
 	}
+	isSaturated := b.Graph.Saturation()
 	for i, a := range assumes {
 		if t := &sys.Targets[i]; a != (model.Assumption{}) {
 			isTolerated := func(node int) bool { return b.unrepairedBelow(&model.Target{Node: node}) != nil }
 			a.Repairs = b.unrepairedBelow(t) != nil
 			a.Tolerates = a.Repairs && slices.ContainsFunc(derive.TolerantNodes(sys, *t), isTolerated)
+			a.Saturated = (a.Why == model.ExcessLoad || a.Why == model.SimplifiedRequests) && isSaturated(t)
 			t.Assumes = a
 			if !t.Approximated {
 				t.Approximate(a.Why, false)

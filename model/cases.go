@@ -21,6 +21,7 @@ type Assumption struct {
 
 	Repairs   bool // some cases differ in an assumed repair time
 	Tolerates bool // short outages of the parts with such a time may not count
+	Saturated bool // the load takes the target down even without a failure, so less of it can mean more outages
 }
 
 // HasCases reports whether some Case of its system applies to t.
@@ -36,10 +37,10 @@ func (t *Target) CasesChange(m Measure) bool {
 	return t.HasCases() && m.DependsOnRequests() && (t.Assumes.Why != t.Approximation || t.Approximates(m))
 }
 
-// PeaksBetweenCases reports whether the measure m can be worse for a repair time between those of the cases of t. Longer
-// outages are rarer, so a count of those that exceed a tolerance or a budget peaks near that length.
+// PeaksBetweenCases reports whether the measure m can be worse for a repair time or a load between those of the cases of t.
+// Longer outages are rarer, so a count of those that exceed a tolerance or a budget peaks near that length.
 func (t *Target) PeaksBetweenCases(m Measure) bool {
-	return t.Assumes.Repairs && m == Met || t.Assumes.Tolerates && m.OfOutages()
+	return t.Assumes.Repairs && m == Met || (t.Assumes.Tolerates || t.Assumes.Saturated) && m.OfOutages()
 }
 
 // CasesOf returns the cases that apply to the target with the given index.

@@ -196,7 +196,15 @@ func TestShortcutChangesLoadOfOthers(t *testing.T) {
 		component b { fails every 100h repair 1s  errors 20%  capacity 116 rps }
 		standby p { a, b }
 		`
+	with := func(old, replacement string) string {
+		return strings.Replace(cells, old, replacement, 1) + "service s { needs db }\n"
+	}
 	for text, want := range map[string]string{
+		with("needs db", "optional db") + "require s.availability >= 82%":                                     "undecided",
+		with("60%", "100%") + "require s.availability >= 82%":                                                 "fail", // The cells reject nothing.
+		with("needs db", "needs w }\nservice w { demand 100 rps  needs db") + "require s.availability >= 82%": "fail",
+		// The excess load joins the outages of db, of which there are about 1,600.
+		with("60%", "60%  needs db") + "require s.outages <= 200/y":                            "undecided",
 		cells + "service s { needs db }\nrequire s.availability >= 82%":                        "undecided",
 		cells + "service s { needs db }\nrequire s.availability >= 79%":                        "pass",
 		cells + "service s { optional db }\nrequire s.degraded <= 90%":                         "undecided",

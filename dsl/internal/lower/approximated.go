@@ -35,12 +35,16 @@ func (l *Graph) warnTooManyStates(pool int) {
 
 // noteSimplifiedRequests takes a shortcut for the requests to a node, and reports it.
 func (l *Graph) noteSimplifiedRequests(s Shortcut, node int, cause, help string) {
+	l.reportSimplifiedRequests(s, node, cause, help)
+	l.Take(s, node, help)
+}
+
+func (l *Graph) reportSimplifiedRequests(s Shortcut, node int, cause, help string) {
 	effect := "are an approximation"
 	if shortcuts[s].worst == asCompiled {
 		effect = "may be too pessimistic"
 	}
 	l.ReportAt("N370", l.sys.Nodes[node].Pos, "The results %s, because %s.", effect, cause).Help("%s", help)
-	l.Take(s, node, help)
 }
 
 // markSimplifiedLoads marks the targets that need a capacity whose load depends on a node in l.simplified. Their
