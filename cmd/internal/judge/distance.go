@@ -7,8 +7,8 @@ import (
 )
 
 // Distance returns the natural logarithm of the factor by which a verdict misses its limit. It is negative if there is
-// room, and +Inf if it is unknown. A share near 1 counts by its complement, and a missed `survives` requirement by the
-// number of ways to break it.
+// room, and +Inf if it is unknown. A share near 1 counts by its complement, a reliability by its cumulative hazard, and
+// a missed `survives` requirement by the number of ways to break it.
 func Distance(v model.Verdict) float64 {
 	const least, most = -10, 30 // keep the differences of distances finite
 	q := v.Requirement
@@ -34,6 +34,8 @@ func Distance(v model.Verdict) float64 {
 	}
 	ratio := value / limit.P
 	switch {
+	case atLeast && v.Value.Measure == model.Reliability:
+		ratio = hazard(model.Prob{P: value, Q: v.Value.Complement.Value}) / hazard(limit)
 	case atLeast && v.Value.Measure.NearOne():
 		ratio = v.Value.Complement.Value / limit.Q
 	case atLeast && q.Measure == model.Nines:
@@ -45,4 +47,12 @@ func Distance(v model.Verdict) float64 {
 		return 0
 	}
 	return max(least, min(most, math.Log(ratio)))
+}
+
+// hazard returns the cumulative hazard for a reliability. Unlike the complement, it still shows progress near 0.
+func hazard(reliability model.Prob) float64 {
+	if reliability.Q < 0.5 {
+		return -math.Log1p(-reliability.Q)
+	}
+	return -math.Log(reliability.P)
 }
