@@ -73,7 +73,12 @@ func (a *Analyzer) MainTargets(points []*compiled.Model) []string {
 
 // NoiseCanMislead reports whether two points have different values of one of the measures, whose order the noise of a
 // simulation leaves open. Only then does Align help. It narrows the differences, but can widen the values.
-func NoiseCanMislead(points []*Analyzer, measures []model.Measure) bool {
+func (a *Analyzer) NoiseCanMislead(points []*Analyzer, measures []model.Measure) bool {
+	for _, q := range a.System.Requirements { // Their values can get columns too.
+		if !slices.Contains(measures, q.Measure) {
+			measures = append(slices.Clip(measures), q.Measure)
+		}
+	}
 	type column struct {
 		target  string
 		measure model.Measure
