@@ -52,6 +52,7 @@ func TestSweepIsEval(t *testing.T) {
 // TestSimulatedSweep checks that points which are far apart keep the values and intervals of eval, and that points
 // which are far closer than the noise still come in the right order.
 func TestSimulatedSweep(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
 	file := saveModel(t, `param mend = 2h
 		component node { fails every 20h repair lognormal(mean mend, cv 3) }
 		service shop { runs 2 of node x 3 }
