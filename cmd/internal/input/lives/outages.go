@@ -24,6 +24,12 @@ var unitWords = []string{
 	"system",
 }
 
+// textWords can name a column of free text.
+var textWords = []string{
+	"message", "msg", "title", "summary", "description", "details", "text", "comment", "comments", "note", "notes",
+	"remarks", "error", "cause",
+}
+
 // checkOutages reports a table in which units recur after gaps that are far longer than most rows. datesOf returns the
 // zero time for a missing date, and span is the time from the first start to the last.
 func (t *Table) checkOutages(datesOf func(row int) (start, end time.Time), span time.Duration) {
@@ -60,7 +66,8 @@ func (t *Table) checkOutages(datesOf func(row int) (start, end time.Time), span 
 			return
 		}
 	}
-	if units == nil && t.isSighting() { // All rows may be about one unit.
+	mayNameUnits := func(index int) bool { return !hasAny(table.Words(t.header[index]), textWords...) }
+	if t.isSighting() && !slices.ContainsFunc(units, mayNameUnits) { // All rows may be about one unit.
 		all := make([]int, len(t.lines))
 		for row := range all {
 			all[row] = row

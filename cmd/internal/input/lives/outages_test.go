@@ -75,6 +75,9 @@ func TestRowsWithoutUnits(t *testing.T) {
 		{"model,first_seen,last_seen,status", "a,2025-0#-01 10:00,2025-0#-01 10:14,failed", true},
 		{"first_seen,last_seen,status", "2025-0#-01 10:00,2025-0#-27 10:00,failed", false},
 		{"first_seen,last_seen,status", "2025-0#-01 10:00,2026-0#-01 10:00,failed", false},
+		{"message,first_seen,last_seen,status", "disk # is full,2025-0#-01 10:00,2025-0#-01 10:14,failed", true},
+		{"message,first_seen,last_seen,status", "worn out #,2025-0#-01 10:00,2026-0#-01 10:00,failed", false},
+		{"pump,notes,first_seen,last_seen,status", "p#,leak #,2025-0#-01 10:00,2025-0#-01 10:14,failed", false},
 		{"installed,removed,status", "2025-0#-01 10:00,2025-0#-01 10:14,failed", false},
 	} {
 		text := c.header + "\n"
