@@ -113,7 +113,7 @@ func (src *Source) addCases(b *builder, opts Options) {
 	sys := b.Sys
 	var usual []derive.Fingerprint
 	assumes := make([]model.Assumption, len(sys.Targets))
-	add := func(other *model.System, differsBy func(lower.Shortcut) bool, isFor func(*model.Target) bool) {
+	add := func(other *model.System, differsBy func(lower.Shortcut) bool, isFor func(target int) bool) {
 		if usual == nil {
 			usual = derive.Fingerprints(sys)
 		}
@@ -123,7 +123,7 @@ func (src *Source) addCases(b *builder, opts Options) {
 			prints = derive.Fingerprints(other)
 		}
 		for i := range sys.Targets {
-			if isFor(&sys.Targets[i]) && (other == nil || prints[i] != usual[i]) {
+			if isFor(i) && (other == nil || prints[i] != usual[i]) {
 				c.Targets = append(c.Targets, i)
 				if assumes[i] == (model.Assumption{}) {
 					assumes[i] = b.assumptionOf(&sys.Targets[i], differsBy)
@@ -144,23 +144,26 @@ func (src *Source) addCases(b *builder, opts Options) {
 		case other != nil && !other.HasErrors():
 			all = append(all, other)
 			if i > 0 {
-				add(other.Sys, v.differsBy, func(*model.Target) bool { return true })
+				add(other.Sys, v.differsBy, func(int) bool { return true })
 			}
 		case v.src == src: // A reading that is no valid model is no case.
-			add(nil, v.differsBy, func(t *model.Target) bool { return b.firstTaken(t, v.differsBy) != nil })
+			add(nil, v.differsBy, func(i int) bool { return b.firstTaken(&sys.Targets[i], v.differsBy) != nil })
 		}
 	}
 	if b.Graph.Assumed.Unrepaired == nil && len(b.Graph.Unrepaired) > 0 { // They could not be assumed.
 		isRepair := func(s lower.Shortcut) bool { return s == lower.MissingRepairTime }
-		add(nil, isRepair, func(t *model.Target) bool { return b.unrepairedBelow(t) != nil })
+		add(nil, isRepair, func(i int) bool { return b.unrepairedBelow(&sys.Targets[i]) != nil })
 	}
 	for _, other := range all {
-		if best := other.Graph.BestCase(); best != nil {
-			best.Cases = nil
-			if logic.Validate(best) != nil {
-				best = nil
+		for _, best := range other.Graph.BestCases() {
+			best.System.Cases = nil
+			if logic.Validate(best.System) != nil {
+				best.System = nil
 			}
-			add(best, nil, func(t *model.Target) bool { return t.Approximated && !t.Error.Known })
+			add(best.System, nil, func(i int) bool {
+				t := &sys.Targets[i]
+				return t.Approximated && !t.Error.Known && slices.Contains(best.Targets, i)
+			})
 		}
 	}
 	isSaturated := b.Graph.Saturation()

@@ -191,6 +191,12 @@ func TestShortcutChangesLoadOfOthers(t *testing.T) {
 		service cell { availability 90% repair 1h  capacity 60% }
 		service o { demand 100 rps  runs cell x 2  needs db }
 		`
+	// o gets 0.81 * 0.36 + 0.18 * 0.6 = 40%. With perfect cells it would get only 36%.
+	const twoDatabases = `component a { never fails  capacity 60 rps }
+		component b { never fails  capacity 60 rps }
+		service cell { availability 90% repair 1h  capacity 60% }
+		service o { demand 100 rps  runs cell x 2  needs a, b }
+		`
 	// b is active for a tenth of the time, and then gets 120 rps.
 	const standby = `component a { fails every 900h repair 1s  errors 1%  capacity 116 rps }
 		component b { fails every 100h repair 1s  errors 20%  capacity 116 rps }
@@ -203,6 +209,13 @@ func TestShortcutChangesLoadOfOthers(t *testing.T) {
 		with("needs db", "optional db") + "require s.availability >= 82%":                                     "undecided",
 		with("60%", "100%") + "require s.availability >= 82%":                                                 "fail", // The cells reject nothing.
 		with("needs db", "needs w }\nservice w { demand 100 rps  needs db") + "require s.availability >= 82%": "fail",
+		with("60%", "60%  needs db demand 50 rps") + "require s.availability >= 82%":                          "fail",
+		with("needs db", "needs db demand 100 rps") + "require s.availability >= 82%":                         "fail",
+		// o gets 75.6%. With perfect cells it would get 80%.
+		with("", "") + "require o.availability >= 81%":                                  "fail",
+		with("", "") + "require o.availability >= 79%":                                  "undecided",
+		with("", "") + "system all = mix(1% o, 99% s)\nrequire all.availability >= 82%": "undecided",
+		twoDatabases + "require o.availability >= 38%":                                  "undecided",
 		// The excess load joins the outages of db, of which there are about 1,600.
 		with("60%", "60%  needs db") + "require s.outages <= 200/y":                            "undecided",
 		cells + "service s { needs db }\nrequire s.availability >= 82%":                        "undecided",

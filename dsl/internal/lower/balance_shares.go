@@ -23,37 +23,48 @@ func (l *Graph) noteSharesBeforeCapacities(g *BalancedGroup, rejects map[int]boo
 		if !slices.Contains(l.sys.Nodes[service].Children, g.Node) {
 			continue
 		}
-		shared := l.sharedCapacities(service, g.Node)
-		for _, node := range shared {
+		reached := l.capacitiesReachedBy(service)
+		if reached == nil {
+			continue
+		}
+		l.reportSimplifiedRequests(rejectedByPercentage, g.Node, cause, help)
+		inGroup := l.sys.Below(g.Node)
+		var outside []int
+		for _, node := range reached {
+			if l.sys.Original(node) == l.sys.Original(service) { // Its own capacity gets the requests first.
+				continue
+			}
 			l.Take(rejectedByCallers, node, help)
+			if !inGroup[node] {
+				outside = append(outside, node)
+			}
+		}
+		if len(outside) == 1 {
+			l.soleCapacities = append(l.soleCapacities, Edge{Service: service, Callee: outside[0]})
 		}
 		if rejects[service] {
 			l.Take(rejectedByPercentage, g.Node, help)
 		}
-		if rejects[service] || shared != nil {
-			l.reportSimplifiedRequests(rejectedByPercentage, g.Node, cause, help)
-		}
 	}
 }
 
-// sharedCapacities lists the capacities that the requests of a service can overload, and that some target needs without
-// the given group of that service.
-func (l *Graph) sharedCapacities(service, group int) (shared []int) {
-	isReached := walk.Reachable([]int{service}, func(node int) []int {
-		hasOwnDemand := func(child int) bool { return l.traffic.Demand[l.sys.Original(child)] > 0 }
-		return slices.DeleteFunc(DependenciesOf(&l.sys.Nodes[node]), hasOwnDemand)
+// capacitiesReachedBy lists the capacities that the requests of a service can overload. A `demand` below the service
+// replaces these requests.
+func (l *Graph) capacitiesReachedBy(service int) (capacities []int) {
+	isReached := walk.Reachable([]int{service}, func(node int) (callees []int) {
+		for i, child := range DependenciesOf(&l.sys.Nodes[node]) {
+			hasOption := l.traffic.demandSources[dependencyAt{node: node, position: i}] == demandOfDependency
+			callee := l.sys.Original(child)
+			if !hasOption && (l.traffic.Demand[callee] == 0 || callee == l.sys.Original(service)) {
+				callees = append(callees, child)
+			}
+		}
+		return callees
 	})
-	above := withCallers(l.sys, []int{group})
-	var others []int
-	for _, t := range l.markable {
-		if !above[t.Node] {
-			others = append(others, t.Node)
+	for node, n := range l.sys.Nodes {
+		if isReached[node] && l.canBeOverloaded(node, n.Loads) {
+			capacities = append(capacities, node)
 		}
 	}
-	for node, isShared := range l.sys.Below(others...) {
-		if isShared && isReached[node] && l.canBeOverloaded(node, l.sys.Nodes[node].Loads) {
-			shared = append(shared, node)
-		}
-	}
-	return shared
+	return capacities
 }

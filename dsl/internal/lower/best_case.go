@@ -1,24 +1,55 @@
 package lower
 
 import (
+	"maps"
 	"slices"
 
 	"nines/model"
 	"nines/model/logic"
 )
 
-// BestCase returns a best case for the targets whose error is unknown, or nil if the system is that case already. The
-// nodes of the shortcuts fail no request in it, so it can only show that a requirement is missed for other reasons.
+// BestCases returns the best cases for the targets whose error is unknown, unless the system is that case already. The
+// nodes of the shortcuts fail no request in them, so they can only show that a requirement is missed for other reasons.
 // All passes must have run.
-func (l *Graph) BestCase() *model.System {
-	isUnknown := func(t model.Target) bool { return t.Approximated && !t.Error.Known }
-	if !slices.ContainsFunc(l.sys.Targets, isUnknown) {
-		return nil
+//
+// A service that sends too many requests to a single capacity gets no fewer answers than it should. That capacity keeps
+// its load for the targets that reach it only through this service. Two capacities would both reject the same excess.
+func (l *Graph) BestCases() (cases []model.Case) {
+	withoutSole := slices.Clone(l.Taken)
+	isHarmed := map[int]bool{}
+	for _, e := range l.soleCapacities {
+		isThere := func(t Taken) bool { return t.Node == e.Callee }
+		if others := slices.DeleteFunc(slices.Clone(withoutSole), isThere); len(others) == len(withoutSole)-1 {
+			withoutSole = others
+			isCapacity := func(node int) bool { return l.sys.Original(node) == l.sys.Original(e.Callee) }
+			maps.Copy(isHarmed, l.affectedBy(isCapacity, e.Service))
+		}
 	}
+	add := func(taken []Taken, forHarmed bool) {
+		var targets []int
+		for i, t := range l.sys.Targets {
+			if t.Approximated && !t.Error.Known && isHarmed[t.Node] == forHarmed {
+				targets = append(targets, i)
+			}
+		}
+		if targets == nil {
+			return
+		}
+		if best := l.bestCase(taken); best != nil {
+			cases = append(cases, model.Case{System: best, Targets: targets})
+		}
+	}
+	add(withoutSole, false)
+	add(l.Taken, true)
+	return cases
+}
+
+// bestCase returns the best case of the given shortcuts, or nil if none of them needs one.
+func (l *Graph) bestCase(all []Taken) *model.System {
 	var relieved []int
 	isFlawless := map[int]bool{} // by original node
 	losesNothing := false
-	for _, taken := range l.Taken {
+	for _, taken := range all {
 		switch best := shortcuts[taken.Shortcut].best; {
 		case best <= recompiled || taken.Node == model.None:
 			continue
