@@ -113,6 +113,7 @@ func (src *Source) addCases(b *builder, opts Options) {
 	sys := b.Sys
 	var usual []derive.Fingerprint
 	assumes := make([]model.Assumption, len(sys.Targets))
+	differsInLoad := make([]bool, len(sys.Targets))
 	add := func(other *model.System, differsBy func(lower.Shortcut) bool, isFor func(target int) bool) {
 		if usual == nil {
 			usual = derive.Fingerprints(sys)
@@ -122,9 +123,14 @@ func (src *Source) addCases(b *builder, opts Options) {
 		if other != nil {
 			prints = derive.Fingerprints(other)
 		}
+		changesLoad := differsBy == nil || slices.ContainsFunc(b.Graph.Taken, func(t lower.Taken) bool {
+			why := t.Why()
+			return differsBy(t.Shortcut) && (why == model.ExcessLoad || why == model.MissingLoad || why == model.SimplifiedRequests)
+		})
 		for i := range sys.Targets {
 			if isFor(i) && (other == nil || prints[i] != usual[i]) {
 				c.Targets = append(c.Targets, i)
+				differsInLoad[i] = differsInLoad[i] || changesLoad
 				if assumes[i] == (model.Assumption{}) {
 					assumes[i] = b.assumptionOf(&sys.Targets[i], differsBy)
 				}
@@ -166,13 +172,15 @@ func (src *Source) addCases(b *builder, opts Options) {
 			})
 		}
 	}
-	isSaturated := b.Graph.Saturation()
+	events := b.Graph.EventBound()
 	for i, a := range assumes {
 		if t := &sys.Targets[i]; a != (model.Assumption{}) {
 			isTolerated := func(node int) bool { return b.unrepairedBelow(&model.Target{Node: node}) != nil }
 			a.Repairs = b.unrepairedBelow(t) != nil
 			a.Tolerates = a.Repairs && slices.ContainsFunc(derive.TolerantNodes(sys, *t), isTolerated)
-			a.Saturated = (a.Why == model.ExcessLoad || a.Why == model.SimplifiedRequests) && isSaturated(t)
+			if differsInLoad[i] {
+				a.Events = events
+			}
 			t.Assumes = a
 			if !t.Approximated {
 				t.Approximate(a.Why, false)

@@ -21,7 +21,14 @@ type Assumption struct {
 
 	Repairs   bool // some cases differ in an assumed repair time
 	Tolerates bool // short outages of the parts with such a time may not count
-	Saturated bool // the load takes the target down even without a failure, so less of it can mean more outages
+
+	Events EventBound // set if some cases differ in a load
+}
+
+// An EventBound limits how often a system changes its state. Both numbers may be +Inf.
+type EventBound struct {
+	Rate    float64 // events per second, each counted at the start of its failure
+	Pending float64 // the events that the ongoing failures of any moment still have
 }
 
 // HasCases reports whether some Case of its system applies to t.
@@ -37,10 +44,16 @@ func (t *Target) CasesChange(m Measure) bool {
 	return t.HasCases() && m.DependsOnRequests() && (t.Assumes.Why != t.Approximation || t.Approximates(m))
 }
 
-// PeaksBetweenCases reports whether the measure m can be worse for a repair time or a load between those of the cases of t.
+// PeaksBetweenCases reports whether the measure m can be worse for a repair time between those of the cases of t.
 // Longer outages are rarer, so a count of those that exceed a tolerance or a budget peaks near that length.
 func (t *Target) PeaksBetweenCases(m Measure) bool {
-	return t.Assumes.Repairs && m == Met || (t.Assumes.Tolerates || t.Assumes.Saturated) && m.OfOutages()
+	return t.Assumes.Repairs && m == Met || t.Assumes.Tolerates && m.OfOutages()
+}
+
+// MergesOutages reports whether the measure m can be worse for a load between those of the cases of t. More load merges
+// outages, but it never delays the first one.
+func (t *Target) MergesOutages(m Measure) bool {
+	return t.Assumes.Events.Rate > 0 && m.OfOutages() && m != MTTF && m != Reliability
 }
 
 // CasesOf returns the cases that apply to the target with the given index.

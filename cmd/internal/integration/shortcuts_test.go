@@ -205,11 +205,12 @@ func TestShortcutChangesLoadOfOthers(t *testing.T) {
 	with := func(old, replacement string) string {
 		return strings.Replace(cells, old, replacement, 1) + "service s { needs db }\n"
 	}
+	ownDemand := strings.Replace(with("  needs db", ""), "60%", "60%  needs db demand 50 rps", 1)
 	for text, want := range map[string]string{
 		with("needs db", "optional db") + "require s.availability >= 82%":                                     "undecided",
 		with("60%", "100%") + "require s.availability >= 82%":                                                 "fail", // The cells reject nothing.
 		with("needs db", "needs w }\nservice w { demand 100 rps  needs db") + "require s.availability >= 82%": "fail",
-		with("60%", "60%  needs db demand 50 rps") + "require s.availability >= 82%":                          "fail",
+		ownDemand + "require s.availability >= 82%":                                                           "fail",
 		with("needs db", "needs db demand 100 rps") + "require s.availability >= 82%":                         "fail",
 		// o gets 75.6%. With perfect cells it would get 80%.
 		with("", "") + "require o.availability >= 81%":                                  "fail",
@@ -226,6 +227,34 @@ func TestShortcutChangesLoadOfOthers(t *testing.T) {
 	} {
 		if got := (shortcutModel{name: "load"}).verdict(t, text); got != want {
 			t.Errorf("%s\ngot the verdict %q, want %q", text, got, want)
+		}
+	}
+}
+
+// TestOutagesThatALoadMerges compares the verdicts on outages with those of a twin in request rates. While a pg is down,
+// each cell that fails and returns starts an outage, but the shortcut counts only one.
+func TestOutagesThatALoadMerges(t *testing.T) {
+	const cells = `component pg { fails every 30d repair 1h  capacity 60 rps }
+		pool db { pg x 2 }
+		service cell { fails every 9h repair 1h  capacity 40%  needs db }
+		service o { demand 100 rps  runs cell x 3 }
+		service s { needs db }
+		`
+	const failover = "component a { fails every 1y repair 1h }\nstandby other { a x 2  failover 1m }\n"
+	for t, c := range modeltest.Rows(t, 2, []struct{ more, requirement, right, want string }{
+		{requirement: "outages <= 24.6/y", right: "fail", want: "undecided"},
+		{requirement: "outages <= 120/y", right: "pass", want: "pass"},
+		{requirement: "outages <= 0.01/y", right: "fail", want: "fail"},
+		{requirement: "mtbf >= 14.8d", right: "fail", want: "undecided"},
+		{requirement: "mtbf >= 2d", right: "pass", want: "pass"},
+		{requirement: "mttf >= 14d", right: "pass", want: "pass"},
+		{more: failover, requirement: "outages <= 24.6/y", right: "fail", want: "undecided"},
+	}) {
+		text := cells + c.more + "require s." + c.requirement
+		for text, want := range map[string]string{text: c.want, strings.Replace(text, "40%", "40 rps", 1): c.right} {
+			if got := (shortcutModel{name: "merged"}).verdict(t, text); got != want {
+				t.Errorf("%s\ngot the verdict %q, want %q", text, got, want)
+			}
 		}
 	}
 }

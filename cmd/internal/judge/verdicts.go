@@ -27,9 +27,11 @@ func Settle(sys *model.System, basis ErrorBasis, v *model.Verdict) {
 	}
 	doubts := Doubts(sys, q, v.Value)
 	if t.HasCases() && requestsMatter(sys, q) && (t.CasesChange(q.Measure) || q.Survives != nil || q.IsAboutLoss()) {
-		mayPeak := spanPeak(t, basis, v)
-		v.Value = spanned(t, v, func(c *model.Verdict) *model.Value { return c.Value })
-		v.LongOutages = spanned(t, v, func(c *model.Verdict) *model.Value { return c.LongOutages })
+		before := *v
+		mayPeak := spanPeak(t, basis, v) || v.Value != nil && mayMerge(basis, v.Value.Measure)
+		v.Value = spanned(t, basis, v, func(c *model.Verdict) *model.Value { return c.Value })
+		mayPeak = mayPeak && v.Status == model.Pass && (v.Value.Simplified || couldReverse(before, *v.Value))
+		v.LongOutages = spanned(t, basis, v, func(c *model.Verdict) *model.Value { return c.LongOutages })
 		if long := v.LongOutages; long != nil && (long.SpansCases() || long.Simplified) {
 			v.Remarks = nil // They describe only one case.
 		}
@@ -51,7 +53,7 @@ func Settle(sys *model.System, basis ErrorBasis, v *model.Verdict) {
 }
 
 // spanPeak allows for the repair times between the cases of t, in those values of v that can peak there. It reports
-// whether such a time could turn a pass into a miss.
+// whether v.Value is one of them.
 func spanPeak(t *model.Target, basis ErrorBasis, v *model.Verdict) bool {
 	if v.LongOutages != nil && t.Assumes.Repairs {
 		v.LongOutages = new(t.Span(*v.LongOutages, nil))
@@ -59,9 +61,8 @@ func spanPeak(t *model.Target, basis ErrorBasis, v *model.Verdict) bool {
 	if v.Value == nil || !t.PeaksBetweenCases(v.Value.Measure) {
 		return false
 	}
-	before := *v
 	v.Value = new(t.Span(*v.Value, extremeWindows(basis, v)))
-	return v.Status == model.Pass && (v.Value.Simplified || couldReverse(before, *v.Value))
+	return true
 }
 
 // extremeWindows returns the best and the worst share of windows that the range of the downtime allows, by Markov's
@@ -82,7 +83,7 @@ func extremeWindows(basis ErrorBasis, v *model.Verdict) []model.Value {
 }
 
 // spanned returns one of the values of v, a verdict on t, with bounds that include its cases. It returns nil for nil.
-func spanned(t *model.Target, v *model.Verdict, valueOf func(*model.Verdict) *model.Value) *model.Value {
+func spanned(t *model.Target, basis ErrorBasis, v *model.Verdict, valueOf func(*model.Verdict) *model.Value) *model.Value {
 	if valueOf(v) == nil {
 		return nil
 	}
@@ -93,7 +94,7 @@ func spanned(t *model.Target, v *model.Verdict, valueOf func(*model.Verdict) *mo
 		}
 		cases = append(cases, *valueOf(&c))
 	}
-	return new(t.Span(*valueOf(v), cases))
+	return new(t.Span(*valueOf(v), withMostOutages(basis, valueOf(v).Measure, cases)))
 }
 
 // widenVerdict returns the value of v with the error of the approximation, and whether that error is known.
@@ -124,6 +125,9 @@ func IsApproximated(sys *model.System, v *model.Verdict) bool {
 func LacksBasis(sys *model.System, basis ErrorBasis, v model.Verdict) bool {
 	q := v.Requirement
 	t := &sys.Targets[q.Target]
+	if v.Value != nil && t.MergesOutages(v.Value.Measure) {
+		return true // see mostOutages
+	}
 	hasBoundedMean := t.Error.Known || t.Approximated && !t.Approximates(model.Unavailability)
 	if v.Status == model.Undecided || !hasBoundedMean || q.Survives != nil {
 		return false

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"nines/model"
-	"nines/model/logic"
 )
 
 // BestCases returns the best cases for the targets whose error is unknown, unless the system is that case already. The
@@ -94,20 +93,6 @@ func (l *Graph) bestCase(all []Taken) *model.System {
 	}
 	removeEmptyStandbys(&best)
 	return &best
-}
-
-// Saturation returns a function that reports whether a target is down at some peak of its own, although nothing has failed.
-func (l *Graph) Saturation() func(*model.Target) bool {
-	atPeak := map[float64]*logic.Evaluation{}
-	return func(t *model.Target) bool {
-		return slices.ContainsFunc(l.sys.PeakTimes(*t), func(at float64) bool {
-			if atPeak[at] == nil {
-				atPeak[at] = logic.Evaluate(model.NewStructure(l.sys.LoadsAt(at)), everythingUp(l.sys))
-			}
-			up, _ := atPeak[at].Up(*t) // The engines report a cycle that does not settle.
-			return !up
-		})
-	}
 }
 
 // removeEmptyStandbys replaces each standby that has no parts left by a gate. The solver finds the state of a standby
