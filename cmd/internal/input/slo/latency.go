@@ -26,9 +26,6 @@ func isLatency(indicator *yaml.Node, names ...string) bool {
 		bucketMatcher.MatchString(allRequests.ReplaceAllString(allText(indicator), ""))
 }
 
-// underSeconds is the pattern of a limit that can be an error budget, which is never given in milliseconds.
-const underSeconds = `(?:under|below|less than|<=?)\s*[\d.]+\s*(?:s|secs?|seconds?)\b`
-
 var (
 	// speedInName matches the words of a name that suggest a time limit.
 	speedInName = regexp.MustCompile(`\b(?:latenc(?:y|ies)|duration|slow\w*|fast(?:er)?|quick(?:ly)?|speed|delay|lag|apdex|` +
@@ -44,12 +41,13 @@ var (
 	// limitInText matches a time limit in a sentence. Its groups are the number and the unit.
 	limitInText = regexp.MustCompile(`(?i)(?:\b(?:within|under|below|(?:less|faster|slower|longer) than)|<=?)\s*` +
 		`(\d*\.?\d+)\s*(?:(ms|msecs?|millis\w*)|s|secs?|seconds?)\b`)
-	// otherNumber matches what only looks like such a limit: an error budget, or a class of HTTP statuses. A plain
-	// "down" can belong to a verb, as in "slow down", so it needs a period such as "a month".
+	// otherNumber matches what only looks like such a limit: an error budget, or a class of HTTP statuses.
 	otherNumber = regexp.MustCompile(`(?i)\b(?:responses|status(?:es)?|codes)\s+below\s+[45]00s\b|` +
 		`\d\s*(?:s|secs?|seconds?)\s+(?:of\s+)?(?:downtime|outage|unavailab)|` +
-		`\b(?:down for|downtime|unavailable|error budget):?\s+(?:(?:for|of|is|stays?|must|should|be|per \w+)\s+)*` + underSeconds +
-		`|\bdown\s+` + underSeconds + `\W+(?:\w+\s+){0,2}(?:day|daily|week|month|quarter|year)`)
+		`\b(?:down(?:\s+for)?\s+|(?:downtime|unavailable|error budget):?\s+(?:(?:for|of|is|stays?|must|should|be|per \w+)\s+)*)` +
+		`(?:under|below|less than|<=?)`)
+	// verbWithDown matches a "down" that does not mean an outage.
+	verbWithDown = regexp.MustCompile(`(?i)\b(?:slow|drill|drop|scroll|scal|shut)\w*[\s-]+down\b`)
 	// identifier matches the name of a metric, a label or a function.
 	identifier = regexp.MustCompile(`\b[A-Za-z_][\w.]*`)
 	// thresholdQuery matches Datadog's count of the values of a distribution below or above a limit.
@@ -101,6 +99,7 @@ func (s *SLO) findTimeLimit(indicator *yaml.Node, description string, otherNames
 	case speedInName.MatchString(s.wordsOf(strings.Join(append(otherNames, s.Name), " "))):
 		s.timeHint = "name"
 	}
+	description = verbWithDown.ReplaceAllString(description, "_")
 	if m := limitInText.FindStringSubmatch(otherNumber.ReplaceAllString(description, "_")); m != nil {
 		s.timeHint = cmp.Or(s.timeHint, "description")
 		s.timeLimit = m[1] + "s"
