@@ -27,7 +27,7 @@ var unitWords = []string{
 // textWords can name a column of free text.
 var textWords = []string{
 	"message", "msg", "title", "summary", "description", "details", "text", "comment", "comments", "note", "notes",
-	"remarks", "error", "cause",
+	"remarks", "error", "cause", "reason",
 }
 
 // checkOutages reports a table in which units recur after gaps that are far longer than most rows. datesOf returns the
@@ -66,7 +66,10 @@ func (t *Table) checkOutages(datesOf func(row int) (start, end time.Time), span 
 			return
 		}
 	}
-	mayNameUnits := func(index int) bool { return !hasAny(table.Words(t.header[index]), textWords...) }
+	mayNameUnits := func(index int) bool {
+		words := table.Words(t.header[index])
+		return hasAny(words, unitWords...) || !hasAny(words, textWords...)
+	}
 	if t.isSighting() && !slices.ContainsFunc(units, mayNameUnits) { // All rows may be about one unit.
 		all := make([]int, len(t.lines))
 		for row := range all {

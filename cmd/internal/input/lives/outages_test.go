@@ -77,6 +77,7 @@ func TestRowsWithoutUnits(t *testing.T) {
 		{"first_seen,last_seen,status", "2025-0#-01 10:00,2026-0#-01 10:00,failed", false},
 		{"message,first_seen,last_seen,status", "disk # is full,2025-0#-01 10:00,2025-0#-01 10:14,failed", true},
 		{"message,first_seen,last_seen,status", "worn out #,2025-0#-01 10:00,2026-0#-01 10:00,failed", false},
+		{"host description,first_seen,last_seen,status", "web #,2025-0#-01 10:00,2025-0#-01 10:14,failed", false},
 		{"pump,notes,first_seen,last_seen,status", "p#,leak #,2025-0#-01 10:00,2025-0#-01 10:14,failed", false},
 		{"installed,removed,status", "2025-0#-01 10:00,2025-0#-01 10:14,failed", false},
 	} {
