@@ -297,8 +297,11 @@ func betweenTimes(low, high float64, extraDigits int) formatted {
 	}
 	lowName, lowSeconds := TimeUnit(low)
 	highName, highSeconds := TimeUnit(high)
+	if math.IsInf(high, 1) {
+		highName, highSeconds = lowName, lowSeconds
+	}
 	// Bounds that are far apart each get their own unit. Otherwise both use the unit of the upper bound.
-	farApart := low > 0 && high > 2*low && !math.IsInf(high, 1)
+	farApart := low > 0 && high > 2*low
 	if farApart && lowName != highName {
 		from := scaleWithUnit(lowName).formatBound(low/lowSeconds, minDigits, roundDown)
 		to := scaleWithUnit(highName).formatBound(high/highSeconds, minDigits, roundUp)

@@ -246,3 +246,10 @@ func nearest(x, unit *big.Rat) *big.Int {
 	y := new(big.Rat).Add(new(big.Rat).Quo(x, unit), big.NewRat(1, 2))
 	return new(big.Int).Div(y.Num(), y.Denom())
 }
+
+func TestTimeWithoutUpperBound(t *testing.T) {
+	v := model.Value{Measure: model.MeanOutage, Value: 3000, Bounded: true, Low: 120, High: math.Inf(1)}
+	if got, want := Between(v, 0), "> 2.0 min"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
