@@ -172,14 +172,15 @@ func (src *Source) addCases(b *builder, opts Options) {
 			})
 		}
 	}
-	events := b.Graph.EventBound()
+	outageRate := b.Graph.OutageRate()
 	for i, a := range assumes {
 		if t := &sys.Targets[i]; a != (model.Assumption{}) {
 			isTolerated := func(node int) bool { return b.unrepairedBelow(&model.Target{Node: node}) != nil }
 			a.Repairs = b.unrepairedBelow(t) != nil
 			a.Tolerates = a.Repairs && slices.ContainsFunc(derive.TolerantNodes(sys, *t), isTolerated)
-			if differsInLoad[i] {
-				a.Events = events
+			if a.Loads = differsInLoad[i]; a.Loads {
+				a.Degrades = b.Graph.CanBeDegraded(t)
+				a.OutageRate = outageRate
 			}
 			t.Assumes = a
 			if !t.Approximated {

@@ -22,13 +22,9 @@ type Assumption struct {
 	Repairs   bool // some cases differ in an assumed repair time
 	Tolerates bool // short outages of the parts with such a time may not count
 
-	Events EventBound // set if some cases differ in a load
-}
-
-// An EventBound limits how often a system changes its state. Both numbers may be +Inf.
-type EventBound struct {
-	Rate    float64 // events per second, each counted at the start of its failure
-	Pending float64 // the events that the ongoing failures of any moment still have
+	Loads      bool    // some cases differ in a load
+	Degrades   bool    // with Loads: the target can be up without being fully healthy
+	OutageRate float64 // with Loads: the events per second that could start an outage
 }
 
 // HasCases reports whether some Case of its system applies to t.
@@ -50,10 +46,11 @@ func (t *Target) PeaksBetweenCases(m Measure) bool {
 	return t.Assumes.Repairs && m == Met || t.Assumes.Tolerates && m.OfOutages()
 }
 
-// MergesOutages reports whether the measure m can be worse for a load between those of the cases of t. More load merges
-// outages, but it never delays the first one.
-func (t *Target) MergesOutages(m Measure) bool {
-	return t.Assumes.Events.Rate > 0 && m.OfOutages() && m != MTTF && m != Reliability
+// PeaksBetweenLoads reports whether the measure m can have its extreme at a load between those of the cases of t. More load
+// merges outages, and takes a degraded service down. But it never delays the first outage.
+func (t *Target) PeaksBetweenLoads(m Measure) bool {
+	ofCount := []Measure{Outages, CompleteOutages, Failures, MTBF, MeanUp, MeanOutage}
+	return t.Assumes.Loads && slices.Contains(ofCount, m) || t.Assumes.Degrades && m == Degraded
 }
 
 // CasesOf returns the cases that apply to the target with the given index.

@@ -244,15 +244,47 @@ func TestOutagesThatALoadMerges(t *testing.T) {
 	for t, c := range modeltest.Rows(t, 2, []struct{ more, requirement, right, want string }{
 		{requirement: "outages <= 24.6/y", right: "fail", want: "undecided"},
 		{requirement: "outages <= 120/y", right: "pass", want: "pass"},
-		{requirement: "outages <= 0.01/y", right: "fail", want: "fail"},
+		{requirement: "mean_up >= 14.8d", right: "fail", want: "undecided"},
+		{requirement: "mean_up >= 2d", right: "pass", want: "pass"},
 		{requirement: "mtbf >= 14.8d", right: "fail", want: "undecided"},
 		{requirement: "mtbf >= 2d", right: "pass", want: "pass"},
 		{requirement: "mttf >= 14d", right: "pass", want: "pass"},
+		{requirement: "degraded <= 0.001%", right: "pass", want: "pass"},
 		{more: failover, requirement: "outages <= 24.6/y", right: "fail", want: "undecided"},
+		{more: failover, requirement: "outages <= 120/y", right: "pass", want: "pass"},
 	}) {
 		text := cells + c.more + "require s." + c.requirement
 		for text, want := range map[string]string{text: c.want, strings.Replace(text, "40%", "40 rps", 1): c.right} {
 			if got := (shortcutModel{name: "merged"}).verdict(t, text); got != want {
+				t.Errorf("%s\ngot the verdict %q, want %q", text, got, want)
+			}
+		}
+	}
+}
+
+// TestExtremesBetweenLoads has true values outside those of both cases. Its twins in request rates need no shortcut.
+func TestExtremesBetweenLoads(t *testing.T) {
+	for t, c := range modeltest.Rows(t, 2, []struct{ text, right string }{
+		// While a pg is down, s is fully up in the best case, down in the worst, and often degraded in truth.
+		{right: "fail", text: `component pg { fails every 9d repair 1d  capacity 60 rps }
+			pool db { pg x 2 }
+			service cell { fails every 9h repair 1h  capacity 40% }
+			service o { demand 100 rps  runs cell x 3  needs db }
+			service s { needs db  up at 75% }
+			require s.degraded <= 1%`},
+		// The true load merges outages of the best case.
+		{right: "pass", text: `component big { fails every 90d repair 10d  capacity 160 rps }
+			component small { fails every 9h repair 1h  capacity 10 rps }
+			pool db { big, small }
+			component f { fails every 9h repair 1h }
+			service cell { availability 10% repair 30d  capacity 60% }
+			service o { demand 100 rps  runs cell x 2  needs f else db }
+			service s { demand 90 rps  needs db }
+			require s.outages <= 20/y`},
+	}) {
+		twin := strings.NewReplacer("40%", "40 rps", "60%", "60 rps").Replace(c.text)
+		for text, want := range map[string]string{c.text: "undecided", twin: c.right} {
+			if got := (shortcutModel{name: "between"}).verdict(t, text); got != want {
 				t.Errorf("%s\ngot the verdict %q, want %q", text, got, want)
 			}
 		}

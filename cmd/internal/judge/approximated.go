@@ -1,8 +1,6 @@
 package judge
 
 import (
-	"math"
-
 	"nines/model"
 )
 
@@ -38,56 +36,7 @@ func Qualified(r ErrorBasis, v model.Value) model.Value {
 		}
 		cases = append(cases, widened(ErrorBasis{Result: c, Budget: r.Budget}, other))
 	}
-	return r.Target.Span(v, withMostOutages(r, v.Measure, cases))
-}
-
-// mayMerge reports whether the cases of r can miss the worst value of the measure m, because their loads merge outages.
-// That takes some downtime in which they differ.
-func mayMerge(r ErrorBasis, m model.Measure) bool {
-	if !r.Target.MergesOutages(m) {
-		return false
-	}
-	down, known := r.Find(model.Unavailability)
-	return !known || Qualified(r, down).Method != model.Exact
-}
-
-// withMostOutages adds a worst value to cases, which are values of the measure m, if they may lack it. It returns nil if
-// that value is unknown.
-func withMostOutages(r ErrorBasis, m model.Measure, cases []model.Value) []model.Value {
-	if cases == nil || !mayMerge(r, m) {
-		return cases
-	}
-	switch most := mostOutages(r); {
-	case math.IsInf(most, 1) || r.Target.Hours != nil:
-	case m == model.Outages || m == model.CompleteOutages:
-		return append(cases, model.Value{Measure: m, Method: model.Exact, Value: most * model.Year})
-	case m == model.MTBF:
-		return append(cases, model.Value{Measure: m, Method: model.Exact, Value: 1 / most})
-	}
-	return nil
-}
-
-// mostOutages bounds the outages per second for any load between those of the cases of r. Each outage lies within one of
-// the worst case. The second and later outages in there each take one event to end the last, and one to begin.
-func mostOutages(r ErrorBasis) float64 {
-	if qualified, _ := r.Find(model.Outages); qualified.SpansCases() {
-		return qualified.High / model.Year
-	}
-	events := r.Target.Assumes.Events
-	if r.Cases == nil || r.Target.Over > 0 || math.IsInf(events.Rate+events.Pending, 1) {
-		return events.Rate / 2
-	}
-	most := 0.0
-	for _, c := range append([]model.Result{r.Result}, r.Cases...) {
-		outages, hasOutages := c.Find(model.Outages)
-		up, hasUp := c.Find(model.TimeUp)
-		isExact := func(v model.Value) bool { return widened(ErrorBasis{Result: c}, v).Method == model.Exact }
-		if !hasOutages || !hasUp || !isExact(outages) || !isExact(up) {
-			return events.Rate / 2
-		}
-		most = max(most, outages.Value/model.Year*(1+events.Pending/2)+(1-up.Value)*events.Rate/2)
-	}
-	return min(most, events.Rate/2)
+	return r.Target.Span(v, withLoadsBetween(r, v, cases))
 }
 
 // widened returns v, a value of r.Target, with the part of its error that no case shows.

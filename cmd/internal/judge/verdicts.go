@@ -28,9 +28,13 @@ func Settle(sys *model.System, basis ErrorBasis, v *model.Verdict) {
 	doubts := Doubts(sys, q, v.Value)
 	if t.HasCases() && requestsMatter(sys, q) && (t.CasesChange(q.Measure) || q.Survives != nil || q.IsAboutLoss()) {
 		before := *v
-		mayPeak := spanPeak(t, basis, v) || v.Value != nil && mayMerge(basis, v.Value.Measure)
+		mayPeak := spanPeak(t, basis, v) && v.Status == model.Pass || v.Value != nil && t.PeaksBetweenLoads(v.Value.Measure)
 		v.Value = spanned(t, basis, v, func(c *model.Verdict) *model.Value { return c.Value })
-		mayPeak = mayPeak && v.Status == model.Pass && (v.Value.Simplified || couldReverse(before, *v.Value))
+		if mayPeak && v.Value.Simplified { // The best case can still show a miss.
+			mayPeak = v.Status == model.Pass
+		} else if mayPeak {
+			mayPeak = couldReverse(before, *v.Value)
+		}
 		v.LongOutages = spanned(t, basis, v, func(c *model.Verdict) *model.Value { return c.LongOutages })
 		if long := v.LongOutages; long != nil && (long.SpansCases() || long.Simplified) {
 			v.Remarks = nil // They describe only one case.
@@ -94,7 +98,7 @@ func spanned(t *model.Target, basis ErrorBasis, v *model.Verdict, valueOf func(*
 		}
 		cases = append(cases, *valueOf(&c))
 	}
-	return new(t.Span(*valueOf(v), withMostOutages(basis, valueOf(v).Measure, cases)))
+	return new(t.Span(*valueOf(v), withLoadsBetween(basis, *valueOf(v), cases)))
 }
 
 // widenVerdict returns the value of v with the error of the approximation, and whether that error is known.
@@ -125,8 +129,8 @@ func IsApproximated(sys *model.System, v *model.Verdict) bool {
 func LacksBasis(sys *model.System, basis ErrorBasis, v model.Verdict) bool {
 	q := v.Requirement
 	t := &sys.Targets[q.Target]
-	if v.Value != nil && t.MergesOutages(v.Value.Measure) {
-		return true // see mostOutages
+	if v.Value != nil && t.PeaksBetweenLoads(v.Value.Measure) {
+		return true // see withLoadsBetween
 	}
 	hasBoundedMean := t.Error.Known || t.Approximated && !t.Approximates(model.Unavailability)
 	if v.Status == model.Undecided || !hasBoundedMean || q.Survives != nil {
