@@ -47,7 +47,7 @@ var (
 		`\b(?:down(?:\s+for)?\s+|(?:downtime|unavailable|error budget):?\s+(?:(?:for|of|is|stays?|must|should|be|per \w+)\s+)*)` +
 		`(?:under|below|less than|<=?)`)
 	// verbWithDown matches a "down" that does not mean an outage.
-	verbWithDown = regexp.MustCompile(`(?i)\b(?:slow|drill|drop|scroll|scal|shut)\w*[\s-]+down\b`)
+	verbWithDown = regexp.MustCompile(`(?i)\b(?:slow|drill|drop|scroll|scal)\w*[\s-]+down\b`)
 	// identifier matches the name of a metric, a label or a function.
 	identifier = regexp.MustCompile(`\b[A-Za-z_][\w.]*`)
 	// thresholdQuery matches Datadog's count of the values of a distribution below or above a limit.

@@ -167,6 +167,7 @@ func TestTimeLimitInDescription(t *testing.T) {
 		"Down < 260 seconds in 30 days":                 "",
 		"Down for less than 260 seconds":                "",
 		"Down less than 2592 seconds":                   "",
+		"Shut down for less than 2592s per month":       "",
 		"Down under 2592s per 30d":                      "",
 		"Downtime under 3600ms per hour":                "",
 		"Drill-down under 2 seconds every day":          "description 2s",
