@@ -149,6 +149,9 @@ func (a *Analyzer) basisOf(t model.Target, fresh []model.Result) judge.ErrorBasi
 			}
 		}
 	}
+	if r.Cases == nil {
+		r.Cases = a.memory.cases[t.Name]
+	}
 	return r
 }
 
@@ -157,14 +160,29 @@ func (a *Analyzer) basisOf(t model.Target, fresh []model.Result) judge.ErrorBasi
 func (a *Analyzer) completeBases(ctx context.Context, d *answer.Decision) {
 	for _, v := range d.Verdicts {
 		t := a.System.Targets[v.Requirement.Target]
-		if judge.LacksBasis(a.System, a.basisOf(t, d.Results), v) {
-			// After an error, the verdict is undecided.
-			found, err := a.unqualifiedResults(ctx, Question{Targets: []string{t.Name}, LongRun: true})
-			if r := judge.ResultOf(d.Results, t.Name); err == nil && r != nil && r.Cases == nil {
-				r.Cases = found.Results[0].Cases
-			}
+		if !judge.LacksBasis(a.System, a.basisOf(t, d.Results), v) {
+			continue
+		}
+		q := Question{Targets: []string{t.Name}, LongRun: true}
+		found, err := a.unqualifiedResults(ctx, q)
+		if err != nil { // The verdict is then undecided.
+			continue
+		}
+		if found.Results[0].Cases == nil && a.memory.cases[t.Name] == nil { // A comparison remembers results without them.
+			a.engines().EvaluateCases(ctx, a.System, found.Results, q, true /* maySimulate */)
+			a.rememberCases(found.Results[0])
+		}
+		if r := judge.ResultOf(d.Results, t.Name); r != nil && r.Cases == nil {
+			r.Cases = found.Results[0].Cases
 		}
 	}
+}
+
+func (a *Analyzer) rememberCases(r model.Result) {
+	if a.memory.cases == nil {
+		a.memory.cases = map[string][]model.Result{}
+	}
+	a.memory.cases[r.Target.Name] = r.Cases
 }
 
 // bareBasis returns the basis for a value of t in a changed model, to which the known results do not apply.

@@ -116,6 +116,7 @@ func (a *Analyzer) newSimulated(
 	if !found.Partial {
 		a.engines().EvaluateCases(ctx, a.System, found.Results, Question{At: opts.At}, true /* maySimulate */)
 	}
+	unqualified := slices.Clone(found.Results) // A verdict adds the error of an approximation by itself.
 	a.release(outputs{results: found.Results})
 	simulation := a.DescribeSimulation(ctx, found, opts.Confidence)
 	simulation.Seed = opts.Seed // DescribeSimulation used the Analyzer's seed, which may differ
@@ -126,7 +127,7 @@ func (a *Analyzer) newSimulated(
 		risks = a.thoroughRisks(ctx, opts.Seed)
 	}
 	subjects, _ := a.Subjects(ctx, found.Results) // An interruption must not lose the results.
-	verdicts := a.judgeAverages(ctx, found.Results)
+	verdicts := a.judgeAverages(ctx, unqualified)
 	var focused map[string]*summary.Focused
 	if !found.Partial {
 		focused = a.simulatedFocuses(ctx, subjects, found.Results, verdicts, opts.Seed)

@@ -291,6 +291,31 @@ func TestExtremesBetweenLoads(t *testing.T) {
 	}
 }
 
+// TestClearLimitsOnMergingOutages checks that every command passes the limits that are far beyond the range of the outages.
+func TestClearLimitsOnMergingOutages(t *testing.T) {
+	const text = `component pg { fails every 30d repair 1h  capacity 60 rps }
+		pool db { pg x 2 }
+		service cell { fails every 9h repair 1h  capacity 40%  needs db }
+		service o { demand 100 rps  runs cell x 3 }
+		service s { needs db }
+		require s.outages <= 1000/y
+		require s.mtbf >= 6h
+		require s.mean_up >= 6h`
+	file := func(old, replacement string) string {
+		return shortcutModel{name: "clear"}.written(t, strings.Replace(text, old, replacement, 1))
+	}
+	for _, args := range [][]string{
+		{"check", file("", "")},
+		{"check", file("s { needs", "s { hours mon-fri 08:00-20:00  needs")},
+		{"diff", file("", ""), file("30d", "29d"), "--fail-if", "requirement breaks"},
+		{"simulate", file("", ""), "--system", "s", "--until", "10%"},
+	} {
+		if code, stdout, stderr := run(args...); code != 0 || strings.Contains(stdout, "undecided") {
+			t.Errorf("%v: got the exit code %d:\n%s%s", args, code, stdout, stderr)
+		}
+	}
+}
+
 // TestThresholdAboveManyCopies has a failover that depends on the share of failed requests at each moment. With u cells
 // up and l of them failing half of their requests, s loses at least the mean of l / 4u over l <= 0.3 u, which is 1.59%.
 // Uneven routes give 1.3%. No part is left in the best case of east.

@@ -16,7 +16,7 @@ func withLoadsBetween(r ErrorBasis, v model.Value, cases []model.Value) []model.
 	if cases == nil || !r.Target.PeaksBetweenLoads(v.Measure) || r.Cases != nil && casesAgree(r) {
 		return cases
 	}
-	up, known := spreadOf(r, model.TimeUp)
+	up, known := rangeOfTimeUp(r)
 	if !known {
 		return nil
 	}
@@ -35,37 +35,36 @@ func withLoadsBetween(r ErrorBasis, v model.Value, cases []model.Value) []model.
 	case model.Failures:
 		return movedBy(all, further*v.At, math.Inf(1))
 	}
-	// The other measures divide some share of the time by the number of outages.
-	outages, known := spreadOf(r, model.Outages)
-	if !known || outages.Value == 0 {
-		return nil
-	}
-	least, most := 1.0, 1.0 // that share, relative to the one of v
+	// The other measures divide a share of the time by the rate of outages.
+	share := model.Estimate{Low: 1, High: 1}
 	switch v.Measure {
 	case model.MeanUp:
-		least, most = up.Low/up.Value, up.High/up.Value
+		share = up
 	case model.MeanOutage:
-		least, most = (1-up.High)/(1-up.Value), (1-up.Low)/(1-up.Value)
+		share = model.Estimate{Low: 1 - up.High, High: 1 - up.Low}
 	}
-	least *= outages.Value / (outages.High + further*model.Year)
-	most *= outages.Value / max(0, outages.Low-further*model.Year)
-	if math.IsNaN(least * most * v.Value) {
-		return nil
+	for _, c := range all {
+		fewest := max(0, share.Low/c.Bounds().High-further)
+		most := share.High/c.Bounds().Low + further
+		if math.IsNaN(share.High/fewest + share.Low/most) { // A case has no outages.
+			return nil
+		}
+		all = append(all, extreme(v, share.Low/most), extreme(v, share.High/fewest))
 	}
-	return append(all, extreme(v, least*v.Value), extreme(v, most*v.Value))
+	return all
 }
 
-// spreadOf returns the value of the measure m in r, with its lowest and highest value in the cases as bounds.
-func spreadOf(r ErrorBasis, m model.Measure) (spread model.Estimate, known bool) {
-	own, known := r.Find(m)
-	spread = model.Estimate{Value: own.Value, Low: own.Value, High: own.Value}
+// rangeOfTimeUp returns the lowest and the highest share of the time up among r and its cases.
+func rangeOfTimeUp(r ErrorBasis) (up model.Estimate, known bool) {
+	own, known := r.Find(model.TimeUp)
+	up = model.Estimate{Low: own.Value, High: own.Value}
 	for _, c := range r.Cases {
-		other, isKnown := c.Find(m)
+		other, isKnown := c.Find(model.TimeUp)
 		known = known && isKnown
-		spread.Low = min(spread.Low, other.Value)
-		spread.High = max(spread.High, other.Value)
+		up.Low = min(up.Low, other.Value)
+		up.High = max(up.High, other.Value)
 	}
-	return spread, known && r.Cases != nil
+	return up, known && r.Cases != nil
 }
 
 // movedBy returns values, and their bounds moved outward by a distance, within 0 and most.
