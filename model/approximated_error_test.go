@@ -1,6 +1,7 @@
 package model
 
 import (
+	"math"
 	"strings"
 	"testing"
 )
@@ -24,5 +25,16 @@ func TestLittleEffect(t *testing.T) {
 				t.Errorf("%s: the range from %g to %g has the note %q", c.measure, v.Low, v.High, v.Note)
 			}
 		}
+	}
+}
+
+// TestChangeInProportion checks the range of a measure that has no rule of its own, if the downtime may change by 2 %.
+func TestChangeInProportion(t *testing.T) {
+	r := Result{Values: []Value{{Measure: Unavailability, Method: Exact, Value: 0.01}}}
+	r.Target.Approximate(DeclaredLength, false)
+	r.Target.Error = ApproximationError{Known: true, Added: Harm{Requests: 0.0002}}
+	v, known := r.Widen(Value{Measure: TimeToPage, Method: Exact, Value: 100}, 0)
+	if !known || math.Abs(v.Low-98) > 1e-9 || math.Abs(v.High-102) > 1e-9 {
+		t.Errorf("got the range from %g to %g, want 98 to 102", v.Low, v.High)
 	}
 }

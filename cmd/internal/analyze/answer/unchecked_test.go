@@ -58,3 +58,22 @@ func TestSearchesSkipRoughChains(t *testing.T) {
 		}
 	}
 }
+
+// TestWhatNeedsSimulation checks that only an effort with simulations does so for a share of windows, and that ValueOnly
+// does not hold it back.
+func TestWhatNeedsSimulation(t *testing.T) {
+	sys := load(t, `component vm { fails every 99h repair 1h }
+		service app { needs vm }
+		require app.availability >= 99% in 30d with 50%`)
+	q := &sys.Requirements[0]
+	bounded := &model.Value{Measure: model.Met, Method: model.Approximate, Value: 0.5, Low: 0.499, High: 0.501, Bounded: true}
+	bounded.Complement = bounded.Bounds()
+	for _, value := range []*model.Value{nil, bounded} {
+		for effort, want := range map[Effort]bool{Quick: false, Limited: true} {
+			d := usual.newDecider(sys, nil, DecideOptions{Effort: effort, ValueOnly: true})
+			if got := d.needsSimulation(&model.Verdict{Requirement: q, Open: true, Value: value}); got != want {
+				t.Errorf("effort %d, value %+v: got %v", effort, value, got)
+			}
+		}
+	}
+}

@@ -1,0 +1,48 @@
+package reach
+
+import (
+	"testing"
+
+	"nines/model"
+)
+
+// TestCloseRungIsNotConfirmed has an undecided value 3 % within the limit. It is worth a second verdict, except while the
+// dials are turned back.
+func TestCloseRungIsNotConfirmed(t *testing.T) {
+	for isLoosening, want := range map[bool]int{false: 2, true: 1} {
+		opts := optionsFor(t, repairWithin(4))
+		verdicts := 0
+		opts.invented = func(_ *model.System, q *model.Requirement, _ bool) model.Verdict {
+			verdicts++
+			value := model.Value{Measure: q.Measure, Method: model.Simulated, Value: 0.97}
+			return model.Verdict{Requirement: q, Status: model.Undecided, Value: &value}
+		}
+		s := newSearch(t.Context(), opts)
+		s.goals = opts.Wanted
+		s.isLoosening = isLoosening
+		if s.verdict(nil, opts.Wanted[0]); verdicts != want {
+			t.Errorf("loosening: %v: got %d verdicts, want %d", isLoosening, verdicts, want)
+		}
+	}
+}
+
+// TestActionsLeaveWorkForDials checks that the search for actions gets only a quarter of the work that a stage has left.
+func TestActionsLeaveWorkForDials(t *testing.T) {
+	opts := optionsFor(t, repairWithin(4))
+	s := newSearch(t.Context(), opts)
+	s.goals = opts.Wanted
+	wishes, found := s.meet(nil, opts.Wanted[0], nil)
+	if !found {
+		t.Fatal("no plan")
+	}
+	clear(s.verdicts)
+	s.decisions = 100
+	s.workLimit = s.work() + 8*verdictWork
+	s.invented = func(sys *model.System, q *model.Requirement, unchecked bool) model.Verdict {
+		s.decisions++
+		return opts.invented(sys, q, unchecked)
+	}
+	if s.preferActions(wishes); s.decisions != 102 || s.isSpent() {
+		t.Errorf("got %d verdicts, want 2 of the 8 that are left", s.decisions-100)
+	}
+}
