@@ -231,15 +231,16 @@ func TestShortcutChangesLoadOfOthers(t *testing.T) {
 	}
 }
 
-// TestOutagesThatALoadMerges compares the verdicts on outages with those of a twin in request rates. While a pg is down,
-// each cell that fails and returns starts an outage, but the shortcut counts only one.
-func TestOutagesThatALoadMerges(t *testing.T) {
-	const cells = `component pg { fails every 30d repair 1h  capacity 60 rps }
+// While a pg of mergingLoad is down, each cell that fails and returns starts an outage, but the shortcut counts only one.
+const mergingLoad = `component pg { fails every 30d repair 1h  capacity 60 rps }
 		pool db { pg x 2 }
 		service cell { fails every 9h repair 1h  capacity 40%  needs db }
 		service o { demand 100 rps  runs cell x 3 }
 		service s { needs db }
 		`
+
+// TestOutagesThatALoadMerges compares the verdicts on outages with those of a twin in request rates.
+func TestOutagesThatALoadMerges(t *testing.T) {
 	const failover = "component a { fails every 1y repair 1h }\nstandby other { a x 2  failover 1m }\n"
 	for t, c := range modeltest.Rows(t, 2, []struct{ more, requirement, right, want string }{
 		{requirement: "outages <= 24.6/y", right: "fail", want: "undecided"},
@@ -253,7 +254,7 @@ func TestOutagesThatALoadMerges(t *testing.T) {
 		{more: failover, requirement: "outages <= 24.6/y", right: "fail", want: "undecided"},
 		{more: failover, requirement: "outages <= 120/y", right: "pass", want: "pass"},
 	}) {
-		text := cells + c.more + "require s." + c.requirement
+		text := mergingLoad + c.more + "require s." + c.requirement
 		for text, want := range map[string]string{text: c.want, strings.Replace(text, "40%", "40 rps", 1): c.right} {
 			if got := (shortcutModel{name: "merged"}).verdict(t, text); got != want {
 				t.Errorf("%s\ngot the verdict %q, want %q", text, got, want)
@@ -293,14 +294,10 @@ func TestExtremesBetweenLoads(t *testing.T) {
 
 // TestClearLimitsOnMergingOutages checks that every command passes the limits that are far beyond the range of the outages.
 func TestClearLimitsOnMergingOutages(t *testing.T) {
-	const text = `component pg { fails every 30d repair 1h  capacity 60 rps }
-		pool db { pg x 2 }
-		service cell { fails every 9h repair 1h  capacity 40%  needs db }
-		service o { demand 100 rps  runs cell x 3 }
-		service s { needs db }
-		require s.outages <= 1000/y
-		require s.mtbf >= 6h
-		require s.mean_up >= 6h`
+	text := mergingLoad
+	for _, limit := range []string{"outages <= 1000/y", "mtbf >= 6h", "mean_up >= 6h"} {
+		text += "require s." + limit + "\n"
+	}
 	file := func(old, replacement string) string {
 		return shortcutModel{name: "clear"}.written(t, strings.Replace(text, old, replacement, 1))
 	}
