@@ -7,7 +7,7 @@ import (
 	"nines/dsl/internal/lower"
 	"nines/model"
 	"nines/model/derive"
-	"nines/model/logic"
+	"nines/model/dynamics"
 )
 
 // This file builds the cases of the shortcuts that the compiler has taken; see lower.Shortcut and model.Case.
@@ -33,7 +33,7 @@ func (src *Source) withAssumedRepairs(b *builder, opts Options) *builder {
 	if repaired == nil || repaired.HasErrors() {
 		return b
 	}
-	repaired.Graph.Unrepaired = b.Graph.Unrepaired
+	maps.Copy(repaired.Graph.Unrepaired, b.Graph.Unrepaired)
 	repaired.Graph.Take(lower.MissingRepairTime, model.None, "")
 	repaired.Graph.NoteAssumedRepairs()
 	return repaired
@@ -163,7 +163,7 @@ func (src *Source) addCases(b *builder, opts Options) {
 	for _, other := range all {
 		for _, best := range other.Graph.BestCases() {
 			best.System.Cases = nil
-			if logic.Validate(best.System) != nil {
+			if dynamics.Validate(best.System) != nil {
 				best.System = nil
 			}
 			add(best.System, nil, func(i int) bool {

@@ -41,9 +41,9 @@ func (t *Target) CasesChange(m Measure) bool {
 }
 
 // PeaksBetweenCases reports whether the measure m can be worse for a repair time between those of the cases of t.
-// Longer outages are rarer, so a count of those that exceed a tolerance or a budget peaks near that length.
+// Longer outages are rarer, so a count of those that exceed a tolerance, a time limit or a budget peaks near that length.
 func (t *Target) PeaksBetweenCases(m Measure) bool {
-	return t.Assumes.Repairs && m == Met || t.Assumes.Tolerates && m.OfOutages()
+	return t.Assumes.Repairs && (m == Met || m == Recovered) || t.Assumes.Tolerates && m.OfOutages()
 }
 
 // PeaksBetweenLoads reports whether the measure m can have its extreme at a load between those of the cases of t. More load

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"nines/model"
@@ -62,28 +63,47 @@ func spanPeak(t *model.Target, basis ErrorBasis, v *model.Verdict) bool {
 	if v.LongOutages != nil && t.Assumes.Repairs {
 		v.LongOutages = new(t.Span(*v.LongOutages, nil))
 	}
-	if v.Value == nil || !t.PeaksBetweenCases(v.Value.Measure) {
+	isDrill := v.Requirement.Survives != nil // Its faults are given.
+	if v.Value == nil || !t.PeaksBetweenCases(v.Value.Measure) || isDrill && !t.Assumes.Tolerates {
 		return false
 	}
-	v.Value = new(t.Span(*v.Value, extremeWindows(basis, v)))
+	v.Value = new(t.Span(*v.Value, extremeShares(basis, v)))
 	return true
 }
 
-// extremeWindows returns the best and the worst share of windows that the range of the downtime allows, by Markov's
-// inequality. It returns nil if the value of v is no such share, or that range is unknown.
-func extremeWindows(basis ErrorBasis, v *model.Verdict) []model.Value {
-	down, known := basis.Find(model.Unavailability)
-	if !known || v.Value.Measure != model.Met {
+// extremeShares returns the best and the worst share of windows or of timely recoveries that the range of the downtime
+// allows, by Markov's inequality. It returns nil if the value of v is no such share, or a range is unknown.
+func extremeShares(basis ErrorBasis, v *model.Verdict) []model.Value {
+	isKnown := true
+	rangeOf := func(m model.Measure) model.Estimate {
+		value, found := basis.Find(m)
+		if found {
+			value = Qualified(basis, value)
+		}
+		isKnown = isKnown && found && !value.Simplified
+		if m.NearOne() {
+			value = value.Not()
+		}
+		return value.Bounds()
+	}
+	var worst float64
+	switch q := v.Requirement; {
+	case v.Value.Measure == model.Met:
+		budget, _ := q.ErrorBudget(&basis.Target)
+		worst = rangeOf(model.Unavailability).High / budget
+	case v.Value.Measure == model.Recovered && q.Survives == nil:
+		late := rangeOf(model.TimeUp).High * model.Year / q.Within // per year
+		worst = late / rangeOf(model.Outages).Low
+	default:
 		return nil
 	}
-	if down = Qualified(basis, down); down.Simplified {
+	if !isKnown || math.IsNaN(worst) {
 		return nil
 	}
 	missing := func(share float64) model.Value {
-		return model.Value{Measure: model.Met, Method: model.Exact, Value: 1 - share, Complement: model.Estimate{Value: share}}
+		return model.Value{Measure: v.Value.Measure, Method: model.Exact, Value: 1 - share, Complement: model.Estimate{Value: share}}
 	}
-	budget, _ := v.Requirement.ErrorBudget(&basis.Target)
-	return []model.Value{missing(0), missing(min(1, down.Bounds().High/budget))}
+	return []model.Value{missing(0), missing(min(1, worst))}
 }
 
 // spanned returns one of the values of v, a verdict on t, with bounds that include its cases. It returns nil for nil.

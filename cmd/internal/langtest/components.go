@@ -57,8 +57,8 @@ func (w *writer) failures() string {
 	switch {
 	case w.IntN(3) == 0 && w.uses("never fails"):
 		return "never fails"
-	case w.IntN(3) == 0 && w.uses("fixed probability"):
-		return "unavailability " + w.percent(0.1, 5)
+	case w.IntN(3) == 0 && w.usesOften("fixed probability", 2):
+		return w.probability()
 	case w.uses("sla"):
 		return fmt.Sprintf("availability %s repair %s", w.percent(97, 99.9), w.duration(10*minute, 4*hour))
 	case w.IntN(2) == 0 && w.uses("no repair"):
@@ -67,6 +67,22 @@ func (w *writer) failures() string {
 		return fmt.Sprintf("fails every %s repair %s", format(10*w.meanLife()), w.duration(day, 10*day))
 	case w.uses("several failure modes"):
 		return w.failure() + "  " + w.failure()
+	}
+	return w.failure()
+}
+
+// probability returns an availability without a repair time. Now and then it is 0.
+func (w *writer) probability() string {
+	if w.IntN(5) == 0 {
+		return "availability 0%"
+	}
+	return "unavailability " + w.percent(0.1, 5)
+}
+
+// sharedFailure returns the clause that says how a failure domain or a whole service fails.
+func (w *writer) sharedFailure() string {
+	if w.IntN(3) == 0 && w.usesOften("fixed probability", 2) {
+		return w.probability()
 	}
 	return w.failure()
 }
@@ -101,7 +117,7 @@ func (w *writer) failureDomains() {
 	if w.usesOften("domain", 2) {
 		name := w.newName("d")
 		w.reserve(1)
-		w.statement("domain %s { %s }", name, w.failure())
+		w.statement("domain %s { %s }", name, w.sharedFailure())
 		w.domains = append(w.domains, name)
 		w.dependencies = append(w.dependencies, name)
 	}
@@ -109,7 +125,7 @@ func (w *writer) failureDomains() {
 		name := w.newName("z")
 		n := 2 + w.IntN(2)
 		w.reserve(n)
-		w.statement("domain %s[%d]%s { %s }", name, n, w.place(), w.failure())
+		w.statement("domain %s[%d]%s { %s }", name, n, w.place(), w.sharedFailure())
 		w.zones = name
 		w.domains = append(w.domains, name+"[1]")
 	}

@@ -81,7 +81,7 @@ func (w *writer) service(depth int) string {
 		body += w.option("no deploys")
 	}
 	if w.uses("failures of a service") {
-		body += " " + w.failure()
+		body += " " + w.sharedFailure()
 	}
 	body += w.option("fails %s repair %s hits %s", w.often(), w.repair(), w.percent(10, 90))
 	body += w.option("up at %s", w.percent(40, 99)) + w.option("hours %s", w.weeklyHours()) + w.option("downtime costs 70/h")

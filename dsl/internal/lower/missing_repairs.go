@@ -1,12 +1,15 @@
 package lower
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
 	"nines/dsl/internal/diag"
+	"nines/dsl/internal/walk"
 	"nines/model"
 	"nines/model/dist"
+	"nines/model/dynamics"
 )
 
 // A health check or a failover costs time at each outage. An availability without a repair time does not say how many
@@ -20,69 +23,77 @@ const (
 )
 
 // needRepairTime records that a result depends on the length of the outages of a part that has only an availability. delay
-// is the time in seconds after which something reacts to them.
+// is the time in seconds after which something reacts to them. The components of a common cause must fail alike, so they
+// all need a repair time, and the cause follows from them.
 func (l *Graph) needRepairTime(part int, delay float64) {
-	if p := &l.sys.Parts[part]; p.Kind != model.CommonCause { // It follows from the components that have it.
-		l.Unrepaired[p.Name] = max(l.Unrepaired[p.Name], delay)
-	}
 	l.Take(MissingRepairTime, model.None, "")
+	isCommon := func(part int) bool { return l.sys.Parts[part].Kind == model.CommonCause }
+	alike := walk.Reachable([]int{part}, func(from int) (next []int) {
+		if !isCommon(from) {
+			return slices.DeleteFunc(slices.Clone(l.sys.Parts[from].Causes), func(cause int) bool { return !isCommon(cause) })
+		}
+		for other := range l.sys.Parts {
+			if slices.Contains(l.sys.Parts[other].Causes, from) {
+				next = append(next, other)
+			}
+		}
+		return next
+	})
+	for other := range alike {
+		if name := l.sys.Parts[other].Name; !isCommon(other) {
+			l.Unrepaired[name] = max(l.Unrepaired[name], delay)
+		}
+	}
 }
 
-// FindMissingRepairs finds the parts without a repair time that can start a failover between active members.
+// FindMissingRepairs finds the parts that need a repair time because they interact with others over time, as below a
+// failover. The system must be final. Each such part also gets the time at once, so that every compiled system is valid.
 func (l *Graph) FindMissingRepairs() {
-	if !slices.ContainsFunc(l.sys.Parts, func(p model.Part) bool { return LacksRepairTime(&p) }) {
-		return
-	}
-	isSpare := l.standbyMembers()
-	hard := l.sys.Hard()
-	for _, f := range l.Failovers {
-		for _, part := range hard.Around(f.Group) {
-			if !LacksRepairTime(&l.sys.Parts[part]) || isSpare[part] {
-				continue
-			}
-			stops := map[int]bool{}
-			survives := func(member int) bool { return !l.stopsWith(member, part, stops) }
-			if f.Check.Rise > 0 || slices.ContainsFunc(l.sys.Nodes[f.Group].Children, survives) {
-				l.needRepairTime(part, l.sys.Nodes[f.Routes[0]].Waiting.Detect.Mean())
-			}
+	// Maintenance waits for a part once it has a repair time, which can tie further parts to it.
+	for parts := dynamics.UndrawnParts(l.sys); parts != nil; parts = dynamics.UndrawnParts(l.sys) {
+		delays := l.failoverDelays()
+		for _, part := range parts {
+			l.needRepairTime(part, delays[part])
+			assumeRepair(&l.sys.Parts[part], cmp.Or(l.Assumed.Repair, UsualRepair))
 		}
 	}
 }
 
-// standbyMembers returns the components that are members of a standby. Their availability is the chance that they start.
-func (l *Graph) standbyMembers() map[int]bool {
-	members := map[int]bool{}
-	for node := range l.sys.Nodes {
-		if n := &l.sys.Nodes[node]; n.Kind == model.Standby {
-			for _, part := range l.memberComponents(n) {
-				members[part] = true
+// failoverDelays returns, by part, the longest mean time in seconds after which a failover reacts to its outages.
+func (l *Graph) failoverDelays() map[int]float64 {
+	delays := map[int]float64{}
+	hard := l.sys.Hard()
+	for node := range hard.Nodes {
+		if w := hard.Nodes[node].Waiting; w != nil {
+			for _, part := range hard.Around(node) {
+				delays[part] = max(delays[part], w.Detect.Mean())
 			}
 		}
 	}
-	return members
+	return delays
 }
 
 // AssumeRepairs gives the parts in Assumptions.Unrepaired their repair time.
 func (l *Graph) AssumeRepairs() {
-	if l.Assumed.Unrepaired == nil {
-		return
-	}
 	for i := range l.sys.Parts {
-		p := &l.sys.Parts[i]
-		if !l.Assumed.Unrepaired[p.Name] || !LacksRepairTime(p) || p.Static.P == 0 {
-			continue
+		if p := &l.sys.Parts[i]; l.Assumed.Unrepaired[p.Name] && p.IsDrawn() {
+			assumeRepair(p, l.Assumed.Repair)
 		}
-		p.Modes = []model.Mode{{
-			Kind:   model.FailStop,
-			Every:  dist.Exponential{MeanTime: l.Assumed.Repair * p.Static.P / p.Static.Q},
-			Repair: dist.Exponential{MeanTime: l.Assumed.Repair},
-			Loses:  model.ProbOf(0),
-			Pos:    p.Pos,
-		}}
-		p.Automaton = model.NewAutomaton(p.Modes)
-		p.Static = nil
-		p.AssumedRepair = true
 	}
+}
+
+// assumeRepair replaces the availability of p with failures that last the given seconds on average.
+func assumeRepair(p *model.Part, seconds float64) {
+	p.Modes = []model.Mode{{
+		Kind:   model.FailStop,
+		Every:  dist.Exponential{MeanTime: seconds * p.Static.P / p.Static.Q},
+		Repair: dist.Exponential{MeanTime: seconds},
+		Loses:  model.ProbOf(0),
+		Pos:    p.Pos,
+	}}
+	p.Automaton = model.NewAutomaton(p.Modes)
+	p.Static = nil
+	p.AssumedRepair = true
 }
 
 // NoteAssumedRepairs adds a note for each declaration with an assumed repair time.

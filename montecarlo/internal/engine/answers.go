@@ -97,7 +97,7 @@ const rowCacheSize = 1 << 15
 // that state. It has a second evaluator if p has a graph without announced maintenance.
 func newAnswers(p *Program) *answers {
 	a := &answers{
-		Evaluators:   []*graph.Evaluator{graph.NewEvaluator(p.Graph)},
+		Evaluators:   []*graph.Evaluator{p.newEvaluator(p.Graph)},
 		observers:    p.newObservers(),
 		buffers:      p.Buffers,
 		Ledgers:      newLedgers(p.Sys),
@@ -107,7 +107,7 @@ func newAnswers(p *Program) *answers {
 		maxBytes:     maxCheapBytes / min(max(1, p.Subsystems), fewClusters),
 	}
 	if p.unannounced != nil {
-		a.Evaluators = append(a.Evaluators, graph.NewEvaluator(p.unannounced))
+		a.Evaluators = append(a.Evaluators, p.newEvaluator(p.unannounced))
 	}
 	a.hashes = make([]uint64, len(a.observers))
 	for t := range a.observers {
@@ -115,6 +115,19 @@ func newAnswers(p *Program) *answers {
 	}
 	a.clearCaches()
 	return a
+}
+
+// newEvaluator returns an evaluator of g in which the groups have failed over from the parts that are always down. These
+// parts themselves are static, so each run sets them.
+func (p *Program) newEvaluator(g *graph.Graph) *graph.Evaluator {
+	ev := graph.NewEvaluator(g)
+	for _, set := range p.Sets {
+		if slices.ContainsFunc(set.Parts, func(part int) bool { return p.Sys.Parts[part].IsAlwaysDown() }) {
+			ev.PublishGroups(set, set.Start())
+			ev.Propagate()
+		}
+	}
+	return ev
 }
 
 // hash returns a hash of all fields of w. It returns 0 for a healthy target.
