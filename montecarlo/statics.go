@@ -15,8 +15,9 @@ import (
 // run of the steady state takes it once from each of some equal slices.
 
 const (
-	usualSlices = 256 // for the default goal and confidence
-	sliceStep   = 8   // so that the biased quarter of the draws, and each half of it, has whole slices
+	usualSlices  = 256 // for the default goal and confidence
+	fewestSlices = 16  // for a loose goal, whose first runs would otherwise seldom draw each part as down
+	sliceStep    = 8   // so that the biased quarter of the draws, and each half of it, has whole slices
 )
 
 // planSlices sets the slices of each study of the steady state that needs them. A fixed number of runs gets none,
@@ -31,7 +32,8 @@ func (s *simulation) planSlices() {
 		if study.kind.IsSteadyState() && slices.ContainsFunc(study.program.Scopes, needsStatics) {
 			effort := min(firstEffort, min(s.budget(), defaultBudget)/2/float64(study.program.Subsystems))
 			affordable := effort / (2 * firstStage) / study.expectedEffort()
-			study.slices = sliceStep * int(min(usualSlices*min(1, stricter*stricter), affordable)/sliceStep)
+			wanted := max(fewestSlices, usualSlices*min(1, stricter*stricter))
+			study.slices = sliceStep * int(min(wanted, affordable)/sliceStep)
 		}
 	}
 }

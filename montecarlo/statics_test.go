@@ -1,6 +1,7 @@
 package montecarlo
 
 import (
+	"fmt"
 	"math"
 	"reflect"
 	"testing"
@@ -86,6 +87,35 @@ func TestResumeSlices(t *testing.T) {
 		}
 		if got, want := simulate(t, sys, opts), s.conclude(chosen); !reflect.DeepEqual(got, want) {
 			t.Errorf("with slices %v: got %+v, want %+v", hasSlices, got, want)
+		}
+	}
+}
+
+// TestFewDrawsOfStatics hides harmful static parts among twenty harmless ones, so that few runs seldom draw them as down.
+// The interval must still hold the true value, however the simulation is stopped.
+func TestFewDrawsOfStatics(t *testing.T) {
+	const ofDatabase = 20.0 / (60*24*60 + 20)
+	for needs, loss := range map[string]float64{
+		"a":               0.01,
+		"any of (a, b)":   0.01 * 0.01,
+		"any of (a, own)": 0.01 * 0.1,
+	} {
+		sys := simtest.Load(t, fmt.Sprintf(`
+			component a, b { availability 99%% }  component own { fails every 9h repair 1h }
+			component db { fails every 60d repair 20m }  component pod[20] { availability 99.5%% }
+			service site { needs %s  needs db, 10 of pod }`, needs))
+		want := loss + ofDatabase - loss*ofDatabase
+		stops := []Options{{Runs: 64}, {Runs: 64, Method: Plain}, {Events: 20_000}, {Until: 0.5}}
+		for _, opts := range stops[:modeltest.Cases(1, len(stops))] {
+			opts.Measures = []model.Measure{model.Unavailability}
+			opts.Confidence = 0.99
+			opts.Workers = 1
+			for seed := range modeltest.Sample(4, 12) {
+				opts.Seed = uint64(seed)
+				if v, _ := simulate(t, sys, opts).Results[0].Find(model.Unavailability); v.Low > want || v.High < want {
+					t.Errorf("%s, %+v: got %g to %g, want %g", needs, opts, v.Low, v.High, want)
+				}
+			}
 		}
 	}
 }

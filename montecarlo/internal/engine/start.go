@@ -56,14 +56,12 @@ func (x *Process) DrawStaticStates(mayBias bool) float64 {
 	}
 	slice := x.StaticsSlice
 	useBias := slice.Occurs(&x.Stream, model.ProbOf(biasedShare))
-	// The bias raises each part's probability of being down to at least minDown. It skips parts that are never down.
-	minDown := 1 / float64(1+len(x.P.StaticParts))
 	biasedOverTrue := 1.0 // the probability of this draw with the bias, divided by its true probability
 	for _, i := range x.P.StaticParts {
 		up := *x.P.Sys.Parts[i].Static // P is the probability of being up, and Q of being down
 		biasedUp := up
-		if mayBias && 0 < up.Q && up.Q < minDown {
-			biasedUp = model.Prob{P: 1 - minDown, Q: minDown}
+		if mayBias {
+			biasedUp = x.P.withBias(up)
 		}
 		drawn := up
 		if useBias {
@@ -80,6 +78,30 @@ func (x *Process) DrawStaticStates(mayBias bool) float64 {
 	// The draws come from a mixture of the true and the biased distribution. So the likelihood ratio is
 	// true / ((1 - biasedShare) * true + biasedShare * biased), whichever of the two was used this time.
 	return 1 / (1 - biasedShare + biasedShare*biasedOverTrue)
+}
+
+// withBias returns the probability of being up with which a static part is drawn in a biased draw, in which about one part
+// is down. A part that is never down stays so.
+func (p *Program) withBias(up model.Prob) model.Prob {
+	minDown := 1 / float64(1+len(p.StaticParts))
+	if 0 < up.Q && up.Q < minDown {
+		return model.Prob{P: 1 - minDown, Q: minDown}
+	}
+	return up
+}
+
+// DrawnDown returns the probability that DrawStaticStates draws all the given static parts as down.
+func (p *Program) DrawnDown(mayBias bool, parts ...int) float64 {
+	plain, biased := 1.0, 1.0
+	for _, part := range parts {
+		up := *p.Sys.Parts[part].Static
+		plain *= up.Q
+		biased *= p.withBias(up).Q
+	}
+	if !mayBias {
+		return plain
+	}
+	return (1-biasedStaticsShare)*plain + biasedStaticsShare*biased
 }
 
 // SetStaticPart sets the condition of a static part in all evaluators, and updates x.stateHash.
