@@ -76,7 +76,7 @@ func (src *Source) editWorks(edit model.Edit, opts Options) bool {
 	_, remaining := Load(src.main.Name, changed, opts)
 	return !slices.ContainsFunc(remaining, func(d model.Diagnostic) bool {
 		// Only errors with a position in this file count.
-		if !diag.IsErrorCode(d.Code) || d.Pos.File != src.main.Name || d.Pos.Line == 0 {
+		if !d.IsError() || d.Pos.File != src.main.Name || d.Pos.Line == 0 {
 			return false
 		}
 		at := diag.ByteOffset(changed, d.Pos.Line, d.Pos.Column)
@@ -94,7 +94,7 @@ func Fix(name string, text []byte, opts Options) ([]byte, []model.Edit) {
 		_, list := Load(name, text, opts)
 		var edits []model.Edit
 		for _, d := range list {
-			if diag.IsErrorCode(d.Code) && hasEdit(d) && !slices.Contains(edits, d.Edit) {
+			if d.IsError() && hasEdit(d) && !slices.Contains(edits, d.Edit) {
 				edits = append(edits, d.Edit)
 			}
 		}

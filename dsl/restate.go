@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"nines/dsl/internal/diag"
 	"nines/dsl/internal/inspect"
 	"nines/dsl/internal/lower"
 	"nines/dsl/internal/rewrite"
@@ -47,7 +46,7 @@ func (src *Source) LoadWithRequirementsOf(earlier *Source, earlierOpts, opts Opt
 		// Some requirements make the whole model invalid, such as a limit on costs without prices. Retry without them.
 		rejectedBefore := len(restated.rejected)
 		for _, d := range b.Diagnostics() {
-			if diag.IsErrorCode(d.Code) {
+			if d.IsError() {
 				problems = append(problems, d.Diagnostic)
 			}
 			if d.Severity == model.Error {

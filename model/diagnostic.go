@@ -36,6 +36,17 @@ var severityNames = [...]string{"error", "warning", "note"}
 // String returns "error", "warning" or "note".
 func (s Severity) String() string { return severityNames[s] }
 
+// SeverityOf returns the severity that the letter of a code stands for: W is a warning, N is a note, and E is an error.
+func SeverityOf(code string) Severity {
+	switch code[:min(1, len(code))] {
+	case "W":
+		return Warning
+	case "N":
+		return Note
+	}
+	return Error
+}
+
 // A Diagnostic is an error, warning or note about a model.
 type Diagnostic struct {
 	Severity Severity
@@ -52,6 +63,15 @@ type Diagnostic struct {
 
 	// Minor marks a warning or note about something that the author probably intends. A brief output can leave it out.
 	Minor bool
+}
+
+// IsError reports whether `nines check` refuses a model with d.
+func (d Diagnostic) IsError() bool { return d.Severity == Error || d.SkipsRequirement() }
+
+// SkipsRequirement reports whether d is an error in a requirement. Only `nines check` fails on it. Other commands get it
+// as a warning with the code of an error, and skip the requirement.
+func (d Diagnostic) SkipsRequirement() bool {
+	return d.Severity == Warning && d.Code != "" && SeverityOf(d.Code) == Error
 }
 
 // An Edit replaces a range of a file with new text.

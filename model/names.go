@@ -119,28 +119,28 @@ func MaintenanceOfSlot(slot string) string {
 // eventFormats maps an Event.Cause to the format of the event's identifier, in which %s is the event's name. For other
 // causes, the identifier is just the name.
 var eventFormats = map[string]string{
-	"itself":       "%s itself",
-	"deploys":      "deploys of %s",
-	"takeover":     "takeover of %s",
-	"common_cause": "common cause among %s",
-	"shock":        "shock of %s",
-	"link":         "link %s",
-	"partition":    "partition of %s",
-	"messages":     "messages lost on %s",
-	"errors":       "errors of %s",
-	"timeout":      "late answers of %s",
-	"demand":       "more demand than %s can carry",
+	ItselfCause:    "%s itself",
+	DeploysCause:   "deploys of %s",
+	TakeoverCause:  "takeover of %s",
+	SharedCause:    "common cause among %s",
+	ShockCause:     "shock of %s",
+	LinkCause:      "link %s",
+	PartitionCause: "partition of %s",
+	MessagesCause:  "messages lost on %s",
+	ErrorsCause:    "errors of %s",
+	TimeoutCause:   "late answers of %s",
+	DemandCause:    "more demand than %s can carry",
 	RecoveryCause:  "recovery after %s",
 }
 
 // String returns the identifier of the event, such as "pg" or "deploys of api", followed by e.How if that is set.
 // Programs read the identifier in stored results, so its wording must not change. Use Label to show an event to people.
 func (e Event) String() string {
-	if e.Cause == "module" && e.How != "" { // e.How lists the failed components, so the name is not needed
+	if e.Cause == ModuleCause && e.How != "" { // e.How lists the failed components, so the name is not needed
 		return e.How
 	}
 	name := e.Name
-	if name == "" && e.Cause == "deploys" { // the deploys of several services have no name
+	if name == "" && e.Cause == DeploysCause { // the deploys of several services have no name
 		return e.Cause
 	}
 	if format := eventFormats[e.Cause]; format != "" {
@@ -167,50 +167,50 @@ func ParseEvent(identifier string) Event {
 	}
 	if name, found := strings.CutSuffix(e.Name, " itself"); found {
 		e.Name = name
-		e.Cause = "itself"
+		e.Cause = ItselfCause
 	}
 	return e
 }
 
 // eventKinds has the words that follow the name of an event in its label. Components and failure domains need none.
 var eventKinds = map[string]string{
-	"itself":       "own failures",
-	"deploys":      "bad deploys",
-	"takeover":     "failover time",
-	"common_cause": "common cause",
-	"shock":        "shock",
-	"link":         "link failures",
-	"partition":    "network partitions",
-	"maintenance":  "scheduled maintenance",
-	"messages":     "lost messages",
-	"errors":       "random errors",
-	"timeout":      "timeouts",
-	"demand":       "overload",
-	"crew":         "waiting for a repairer",
-	"start":        "waiting to start",
+	ItselfCause:      "own failures",
+	DeploysCause:     "bad deploys",
+	TakeoverCause:    "failover time",
+	SharedCause:      "common cause",
+	ShockCause:       "shock",
+	LinkCause:        "link failures",
+	PartitionCause:   "network partitions",
+	MaintenanceCause: "scheduled maintenance",
+	MessagesCause:    "lost messages",
+	ErrorsCause:      "random errors",
+	TimeoutCause:     "timeouts",
+	DemandCause:      "overload",
+	CrewCause:        "waiting for a repairer",
+	StartCause:       "waiting to start",
 
-	"restore":         "restore from backup",
-	"cold_start":      "cold start",
-	"reduced_service": "reduced service",
+	RestoreCause:        "restore from backup",
+	ColdStartCause:      "cold start",
+	ReducedServiceCause: "reduced service",
 }
 
 // generatedPrefixes has, for each kind of cause, the words that precede a declared name in the name of a generated
 // part or standby, as in "restore of db".
 var generatedPrefixes = map[string][]string{
-	"restore":         {"restore of "},
-	"cold_start":      {"cold start of "},
-	"reduced_service": {"reduced service of "},
-	"takeover":        {RoutingPrefix, StartRole + roleSeparator},
+	RestoreCause:        {"restore of "},
+	ColdStartCause:      {"cold start of "},
+	ReducedServiceCause: {"reduced service of "},
+	TakeoverCause:       {RoutingPrefix, StartRole + roleSeparator},
 }
 
 // Label returns the name of the event for people, as in "pg", "api (bad deploys)" or "web[1] (failed undetected)".
 func (e Event) Label() string {
 	detail := cmp.Or(e.Detail, e.How)
-	if e.Cause == "module" && detail != "" { // detail lists the failed components, so the name is not needed
+	if e.Cause == ModuleCause && detail != "" { // detail lists the failed components, so the name is not needed
 		return detail
 	}
 	name, kind := e.NameAndKind()
-	if service, title, found := strings.Cut(name, ModeSeparator); found && e.Cause == "itself" { // a failure with `hits`
+	if service, title, found := strings.Cut(name, ModeSeparator); found && e.Cause == ItselfCause { // a failure with `hits`
 		name = service
 		kind = title
 		if detail == title {
@@ -221,7 +221,7 @@ func (e Event) Label() string {
 		kind += ", "
 	}
 	description := kind + detail
-	unnamed := name == "" || (name == "maintenance" && e.Cause == "maintenance") // the model gives it no name
+	unnamed := name == "" || (name == "maintenance" && e.Cause == MaintenanceCause) // the model gives it no name
 	switch {
 	case description == "":
 		return name
@@ -238,7 +238,7 @@ func (e Event) NameAndKind() (name, kind string) {
 	if name, found := strings.CutSuffix(e.Name, DetectionSuffix); found {
 		return name, "detection time"
 	}
-	if e.Cause == "itself" { // the rest of the name is a label, which can be any text
+	if e.Cause == ItselfCause { // the rest of the name is a label, which can be any text
 		return e.Name, eventKinds[e.Cause]
 	}
 	if name, found := strings.CutSuffix(e.Name, DropsSuffix); found {
@@ -251,10 +251,10 @@ func (e Event) NameAndKind() (name, kind string) {
 		withoutHow := Event{Name: e.Name, Cause: e.Cause}
 		return withoutHow.String(), "" // "recovery after db"
 	}
-	if name, dependency, found := strings.Cut(e.Name, waitingFor); found && e.Cause == "start" {
+	if name, dependency, found := strings.Cut(e.Name, waitingFor); found && e.Cause == StartCause {
 		return name, "waiting for " + dependency
 	}
-	if e.Cause == PlannedWork.Cause() {
+	if e.Cause == MaintenanceCause {
 		return withoutRepeatedOwner(e.Name), eventKinds[e.Cause]
 	}
 	name = e.Name

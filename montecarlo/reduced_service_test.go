@@ -57,7 +57,7 @@ func TestSolvedReducedService(t *testing.T) {
 	}
 	charged := 0.0
 	for _, cost := range results[0].Budget {
-		if cost.Cause == model.ReducedService.Cause() {
+		if cost.Cause == model.ReducedServiceCause {
 			charged += cost.Share
 		}
 	}

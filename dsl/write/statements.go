@@ -23,15 +23,15 @@ func (w *writer) targetStatements() []syntax.Statement {
 		definesService := definesNode && n.Kind == model.Service
 		store := w.system.StoreOf(t) // nil unless t is a store
 		// A `system` statement can refer to a service, but cannot define one.
-		fitsSystemStatement := t.Kind == "system" && !definesService
+		fitsSystemStatement := t.Kind == model.SystemTarget && !definesService
 		switch {
 		case t.Hours != nil || t.Traffic != nil:
 			w.reportUnwritable(t.Pos, "the service hours of %s cannot be written yet", t.Name)
-		case w.isOperation[t.Node] && t.Kind == "store":
+		case w.isOperation[t.Node] && t.Kind == model.StoreTarget:
 			continue // the statement of the store creates its read and write targets
 		case store != nil && definesNode:
 			list = append(list, w.storeStatement(store, n, l.name))
-		case t.Kind == "service" && definesService:
+		case t.Kind == model.ServiceTarget && definesService:
 			list = append(list, w.serviceStatement(t.Node))
 		case !fitsSystemStatement:
 			w.reportUnwritable(t.Pos, "%s %s cannot be written yet", t.Kind, t.Name)

@@ -118,11 +118,11 @@ func LossView(s *model.System, p *model.Protection, kind model.LossKind) (*model
 		return nil, ""
 	}
 	view := *s
-	t := model.Target{Name: p.Name, Kind: "system", Node: p.Restore}
+	t := model.Target{Name: p.Name, Kind: model.SystemTarget, Node: p.Restore}
 	measure := model.Outages
 	switch kind {
 	case model.FailoverLoss:
-		t.Kind = "standby"
+		t.Kind = model.StandbyTarget
 		t.Node = p.Standby
 		measure = model.Takeovers
 	case model.TotalLoss: // count the restores that would be needed

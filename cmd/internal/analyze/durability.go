@@ -12,7 +12,7 @@ import (
 // Otherwise, or if a limit leaves the durability unknown, it returns nil. results has the steady state of the service.
 func (a *Analyzer) Durability(ctx context.Context, results []model.Result, service string) (*model.Result, error) {
 	known := judge.ResultOf(results, service)
-	if known == nil || known.Target.Kind == "system" || a.System.StoresOf(known.Target) == nil {
+	if known == nil || known.Target.Kind == model.SystemTarget || a.System.StoresOf(known.Target) == nil {
 		return nil, nil
 	}
 	r := *known

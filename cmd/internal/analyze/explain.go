@@ -367,7 +367,7 @@ func (a *Analyzer) ExplainedTargets() (names, helpers []string) {
 		if !slices.Contains(candidates, t.Name) {
 			continue
 		}
-		if t.Kind == "service" && needed[t.Node] && !hasRequirement(sys, i) {
+		if t.Kind == model.ServiceTarget && needed[t.Node] && !hasRequirement(sys, i) {
 			helpers = append(helpers, t.Name)
 		} else {
 			names = append(names, t.Name)
@@ -401,7 +401,7 @@ func (a *Analyzer) explanationRanks() map[string]int {
 	recorded := slices.Concat(a.Recorded(), summary.Watched(sys, a.Targets))
 	ranks := map[string]int{}
 	for i, t := range sys.Targets {
-		isService := t.Kind == "service"
+		isService := t.Kind == model.ServiceTarget
 		required := hasRequirement(sys, i)
 		var group int
 		switch {

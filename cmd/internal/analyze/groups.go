@@ -85,7 +85,7 @@ func groupTargets(sys *model.System) []model.Target {
 		isTarget[n.Name] = true
 		// A group with clauses of its own, such as `fails`, is wrapped in a service.
 		isWhole := func(outer model.Node) bool { return outer.Kind == model.Service && outer.Name == n.Name }
-		t := model.Target{Name: n.Name, Title: n.Title, Kind: "system", Node: node, Pos: n.Pos}
+		t := model.Target{Name: n.Name, Title: n.Title, Kind: model.SystemTarget, Node: node, Pos: n.Pos}
 		if whole := slices.IndexFunc(sys.Nodes, isWhole); whole >= 0 {
 			t.Node = whole
 		}

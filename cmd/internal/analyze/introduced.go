@@ -99,7 +99,7 @@ func fingerprintCauses(sys *model.System, target string) map[causeKey]string {
 	for _, m := range sys.Maintenances {
 		// Slots has one extra part per maintained component, which is down during the work. Use the first.
 		work := &sys.Parts[m.Slots[0]]
-		prints.add(m.Name, model.PlannedWork.Cause(),
+		prints.add(m.Name, model.MaintenanceCause,
 			m.Every,                        // the interval
 			m.Together,                     // how many components are out of service at a time
 			m.Anyway,                       // whether the work goes on while another component is down
@@ -162,7 +162,6 @@ func (f fingerprints) addMembers(sys *model.System, node int) {
 // addRecovery records how a node gets over a failure: by its recovery time, a failover, a leader election, or the
 // rollback of a bad deploy.
 func (f fingerprints) addRecovery(sys *model.System, node int) {
-	const failoverCause = "takeover"
 	// After a failover, a standby group may serve only a share of its requests until a timer expires.
 	if reduced := sys.ReducedShare(node); reduced != nil {
 		timerLeaf := &sys.Nodes[reduced.Children[0]]
@@ -175,16 +174,16 @@ func (f fingerprints) addRecovery(sys *model.System, node int) {
 	case n.HasTail(): // The node needs time to recover after an outage.
 		f.add(sys.RecoveryEvent(node).Name, model.RecoveryCause, n.Recovers)
 	case n.Waiting != nil: // a standby group
-		f.add(n.Name, failoverCause,
+		f.add(n.Name, model.TakeoverCause,
 			n.Waiting.Detect,   // the time to detect the failure
 			n.Waiting.Switch,   // the time to promote a replica
 			n.Waiting.Succeeds, // the chance that the promotion works
 			n.Waiting.Else)     // the time for a manual promotion
 	case n.Elect != nil: // a quorum and its leader election
-		f.add(n.Name, failoverCause, n.Elect)
+		f.add(n.Name, model.TakeoverCause, n.Elect)
 	case n.Kind == model.Service && n.Deploys != model.None:
 		d := &sys.Deploys[n.Deploys]
 		// the mean number of bad deploys in production, and the share of requests that each one fails
-		f.add(n.Name, "deploys", d.MeanLive(), d.Hits)
+		f.add(n.Name, model.DeploysCause, d.MeanLive(), d.Hits)
 	}
 }

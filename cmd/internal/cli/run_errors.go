@@ -93,7 +93,7 @@ func (p *Program) ShowDiagnostics(diagnostics []model.Diagnostic, least model.Se
 		if d.Severity > least { // A higher value is less severe.
 			continue
 		}
-		if summary.SkipsRequirement(d) {
+		if d.SkipsRequirement() {
 			d.Help = strings.TrimSpace(d.Help + " Until then, this requirement is skipped and `nines check` fails.")
 		}
 		shown = append(shown, d)

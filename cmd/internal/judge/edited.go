@@ -33,7 +33,7 @@ func AspectOf(fix model.Improvement) Aspect {
 	case model.SpreadOut, model.AddSite:
 		return placement
 	case model.AddCheck, model.HalfCheck, model.Retry:
-		if fix.Subject.Cause == model.Component.Cause() {
+		if fix.Subject.Cause == model.ComponentCause {
 			return balancing
 		}
 		return ""
@@ -95,7 +95,7 @@ func settingsOf(sys *model.System) *settings {
 		all.add(settingOf(Aspect(e.Cause), e.Name), d.Rate, meanOf(d.Detect), meanOf(d.Rollback), d.Hits.P)
 	}
 	for _, m := range sys.Maintenances {
-		s := settingOf(Aspect(model.PlannedWork.Cause()), m.Name)
+		s := settingOf(Aspect(model.MaintenanceCause), m.Name)
 		all.add(s, m.Every, float64(m.Together), numberOf(m.Anyway))
 		if modes := sys.Parts[m.Slots[0]].Modes; modes != nil {
 			all.add(s, meanOf(modes[0].Repair))

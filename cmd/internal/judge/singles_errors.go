@@ -44,7 +44,7 @@ func (c *catalog) priceErrors(sources []errorSource, t model.Target) {
 			down = value.Value
 		}
 		for _, cost := range result.Budget {
-			if cost.Cause == "errors" {
+			if cost.Cause == model.ErrorsCause {
 				shares[cost.Name] += cost.Share
 			}
 		}

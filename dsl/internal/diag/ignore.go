@@ -67,7 +67,7 @@ func (r *Reporter) applyIgnoreCommentsIn(src *File) {
 		return
 	}
 	for _, c := range comments {
-		if !c.used && c.code[0] == 'W' { // A note may come later, with the results.
+		if !c.used && model.SeverityOf(c.code) == model.Warning { // A note may come later, with the results.
 			r.Report("N311", c.comment.Span,
 				"The comment that ignores %s has no effect: line %d does not have that warning.", c.code, c.lastLine).
 				Help("Delete the comment.")

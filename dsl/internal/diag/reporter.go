@@ -131,9 +131,6 @@ func (r *Reporter) Succeeds(step func()) bool {
 	return succeeded
 }
 
-// IsErrorCode reports whether a diagnostic code, such as "E021", is the code of an error.
-func IsErrorCode(code string) bool { return code[0] == 'E' }
-
 // FailWithoutMessage makes the current step count as failed, but adds no diagnostic. Use it if the cause is an error
 // that is reported elsewhere.
 func (r *Reporter) FailWithoutMessage() { r.errorCount++ }
@@ -142,7 +139,7 @@ func (r *Reporter) FailWithoutMessage() { r.errorCount++ }
 // severity: E, W or N. If the span contains a syntax error, which may be the cause, the diagnostic is discarded. A code
 // that starts with E increments errorCount in either case.
 func (r *Reporter) Report(code string, at syntax.Span, format string, args ...any) *Diagnostic {
-	if IsErrorCode(code) {
+	if model.SeverityOf(code) == model.Error {
 		r.errorCount++
 	}
 	if r.HasSyntaxError(at) {
@@ -162,15 +159,9 @@ func (r *Reporter) ReportAt(code string, at model.Pos, format string, args ...an
 	}
 	r.seen[key] = true
 	d := &Diagnostic{Diagnostic: model.Diagnostic{Code: code, Summary: fmt.Sprintf(format, args...), Pos: at}}
-	switch code[0] {
-	case 'W':
+	d.Severity = model.SeverityOf(code)
+	if d.Severity == model.Error && r.InRequirement {
 		d.Severity = model.Warning
-	case 'N':
-		d.Severity = model.Note
-	default:
-		if r.InRequirement {
-			d.Severity = model.Warning
-		}
 	}
 	r.diagnostics = append(r.diagnostics, d)
 	return d
@@ -248,7 +239,7 @@ func (r *Reporter) SortedDiagnostics() []model.Diagnostic {
 			}
 			shown[d.Code] = len(list)
 		}
-		if IsErrorCode(d.Code) {
+		if d.IsError() {
 			r.suggestDecimalPoint(d)
 		}
 		list = append(list, d.Diagnostic)

@@ -81,7 +81,7 @@ func (r *Reporter) WarnUnusedSettings() {
 		if d.ReportsUnusedDeclaration() {
 			search.unusedNames[d.Pos] = true
 		}
-		search.hasInvalidRequirement = search.hasInvalidRequirement || IsErrorCode(d.Code)
+		search.hasInvalidRequirement = search.hasInvalidRequirement || d.IsError()
 	}
 	for i, file := range r.FilesInReadOrder() {
 		search.isMainFile = i == 0

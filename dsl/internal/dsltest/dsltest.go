@@ -35,7 +35,7 @@ func ErrorCodes(text string) string {
 	_, diagnostics := dsl.Load("model", []byte(text), dsl.Options{})
 	var codes []string
 	for _, d := range diagnostics {
-		if d.Code[0] == 'E' {
+		if d.IsError() {
 			codes = append(codes, d.Code)
 		}
 	}

@@ -59,7 +59,7 @@ func TestAdvice(t *testing.T) {
 		changed := strings.Replace(c.model, c.old, c.paste, 1)
 		_, after := dsl.Load("advice.nines", []byte(adviceParts+changed), dsl.Options{})
 		for _, d := range after {
-			if d.Code[0] == 'E' || d.Code == c.code {
+			if d.IsError() || d.Code == c.code {
 				t.Errorf("%s\nstill gives %s %s", changed, d.Code, d.Summary)
 			}
 		}

@@ -196,7 +196,7 @@ func (e expected) matches(d model.Diagnostic) bool {
 func isFatal(d model.Diagnostic) bool { return d.Severity == model.Error }
 
 // hasErrorCode reports whether the code of d starts with E. In a requirement, such a diagnostic is only a warning.
-func hasErrorCode(d model.Diagnostic) bool { return d.Code[0] == 'E' }
+func hasErrorCode(d model.Diagnostic) bool { return d.IsError() }
 
 // TestBad checks that each case gets exactly the expected diagnostics, and that the suggested edits work.
 func TestBad(t *testing.T) {

@@ -136,7 +136,7 @@ func TestClausePairs(t *testing.T) {
 		loads := func(clauses string) bool {
 			_, diagnostics := dsl.Load("m.nines", fmt.Appendf([]byte(pairedParts), place.model, clauses), dsl.Options{})
 			// An error in a requirement is only a warning, but keeps its code.
-			return !slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code[0] == 'E' })
+			return !slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.IsError() })
 		}
 		for _, first := range incompleteClauses(place.clauses) {
 			if loads(first) {

@@ -18,7 +18,7 @@ func loadWording(t *testing.T, text string) (shape string, unused []model.Diagno
 	t.Helper()
 	_, diagnostics := dsl.Load("m.nines", []byte(pairedParts+text), dsl.Options{})
 	for _, d := range diagnostics {
-		if d.Code[0] == 'E' {
+		if d.IsError() {
 			t.Errorf("%s: %v", text, d)
 		}
 		if d.Code == "W141" {

@@ -106,7 +106,7 @@ func checkEdits(t *testing.T, src string, list []model.Diagnostic, opts dsl.Opti
 	t.Helper()
 	errorPositions := func(list []model.Diagnostic) (at []model.Pos) {
 		for _, d := range list {
-			if d.Code[0] == 'E' {
+			if d.IsError() {
 				at = append(at, d.Pos)
 			}
 		}

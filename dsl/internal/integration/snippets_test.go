@@ -216,7 +216,7 @@ func loadWithDeclarations(src string) (problems []model.Diagnostic) {
 		problems = nil
 		count := len(declared)
 		for _, d := range list {
-			if d.Code[0] != 'E' && d.Code != "W121" { // W121 is a malformed "# nines:" comment
+			if !d.IsError() && d.Code != "W121" { // W121 is a malformed "# nines:" comment
 				continue
 			}
 			problems = append(problems, d)

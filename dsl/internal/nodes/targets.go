@@ -77,7 +77,7 @@ func (b *Builder) addComponentTarget(sym *symbols.Symbol, name string, node int)
 	b.Sys.Targets = append(b.Sys.Targets, model.Target{
 		Name:  name,
 		Title: sym.Decl.(*syntax.Component).Title.Value(),
-		Kind:  string(symbols.StandbyKind),
+		Kind:  model.StandbyTarget,
 		Node:  b.AddNode(model.NewNode(model.Series, node), sym.Name),
 		Pos:   b.Pos(sym.Name.Span),
 	})

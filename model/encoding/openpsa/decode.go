@@ -284,7 +284,7 @@ func (r *decoder) addTargets() {
 	var unused []*definition
 	for _, d := range r.definitions {
 		if d.kind == gate && !hasParent[d] {
-			target := model.Target{Name: d.uniqueName, Title: d.title, Kind: "system", Node: d.node, Pos: d.pos}
+			target := model.Target{Name: d.uniqueName, Title: d.title, Kind: model.SystemTarget, Node: d.node, Pos: d.pos}
 			r.system.Targets = append(r.system.Targets, target)
 		}
 		if d.namespace() == events && !d.used {

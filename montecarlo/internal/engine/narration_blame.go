@@ -55,7 +55,7 @@ func (log *EventLog) culprits(x *Process, t int32) (causes []Cause) {
 		}
 	}
 	if causes == nil {
-		return []Cause{{Name: log.P.Sys.Targets[t].Name, Kind: model.ServiceItself.Cause()}}
+		return []Cause{{Name: log.P.Sys.Targets[t].Name, Kind: model.ItselfCause}}
 	}
 	return causes
 }

@@ -115,7 +115,7 @@ func (b *Builder) Crew(size int, parts ...int) {
 // Target makes a node a named target and returns the system, ready for use.
 func (b *Builder) Target(name string, node int) *model.System {
 	b.Sys.Nodes[node].Name = name
-	b.Sys.Targets = append(b.Sys.Targets, model.Target{Name: name, Kind: "system", Node: node})
+	b.Sys.Targets = append(b.Sys.Targets, model.Target{Name: name, Kind: model.SystemTarget, Node: node})
 	return &b.Sys
 }
 

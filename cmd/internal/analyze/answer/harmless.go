@@ -84,7 +84,7 @@ func solveWithMembers(ctx context.Context, sys *model.System, names []string) []
 		}
 		for _, member := range standbyMembers(sys, t.Node) {
 			if name := fmt.Sprint("member ", member); !slices.Contains(q.Targets, name) {
-				extended.Targets = append(extended.Targets, model.Target{Name: name, Kind: "system", Node: member})
+				extended.Targets = append(extended.Targets, model.Target{Name: name, Kind: model.SystemTarget, Node: member})
 				q.Targets = append(q.Targets, name)
 			}
 		}

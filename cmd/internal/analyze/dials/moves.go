@@ -48,13 +48,13 @@ func (d *Dial) Fix(rung int) model.Improvement {
 func (d *Dial) IsNear(cause model.Cost) bool {
 	subject := model.Unindexed(cause.Subject())
 	contains := func(name string) bool { return strings.HasPrefix(subject+".", model.Unindexed(name)+".") }
-	return d.Owners == nil && cause.Cause == "deploys" || slices.ContainsFunc(slices.Concat(d.Owners, d.Users, d.Watched), contains)
+	return d.Owners == nil && cause.Cause == model.DeploysCause || slices.ContainsFunc(slices.Concat(d.Owners, d.Users, d.Watched), contains)
 }
 
 // reduces reports whether d is a number behind a cause for which the other fixes have no edit.
 func (d *Dial) reduces(cause model.Cost) bool {
 	// The time until a caller fails over counts for the component that has failed.
-	isWait := d.cause == "takeover" && d.Watched != nil && cause.Cause == model.Component.Cause()
+	isWait := d.cause == model.TakeoverCause && d.Watched != nil && cause.Cause == model.ComponentCause
 	return (isWait || d.cause == cause.Cause) && !d.Removes && !d.CutsTail && d.IsNear(cause)
 }
 

@@ -61,16 +61,16 @@ func drillCandidates(sys *model.System, q *model.Requirement, fixes []model.Impr
 	}
 	stakeOf := func(fix model.Improvement) (stake float64) {
 		switch cause := fix.Subject.Cause; {
-		case cause == model.ColdStart.Cause() || cause == model.ReducedService.Cause():
+		case cause == model.ColdStartCause || cause == model.ReducedServiceCause:
 			return 0.2
-		case cause == "deploys" || cause == "maintenance" || fix.Change == model.AllHours || fix.Change == model.AddRepairer:
+		case cause == model.DeploysCause || cause == model.MaintenanceCause || fix.Change == model.AllHours || fix.Change == model.AddRepairer:
 			return 0
-		case fix.Change == model.HalfRate, fix.Change == model.HalfRepair && cause != "takeover" && cause != model.RecoveryCause:
+		case fix.Change == model.HalfRate, fix.Change == model.HalfRepair && cause != model.TakeoverCause && cause != model.RecoveryCause:
 			return 0 // the failure lasts for the whole drill
 		}
 		for _, e := range fix.Affects {
 			// A fix of a failover also lists the events inside its members, whose time it does not shorten.
-			if fix.Subject.Cause != "takeover" || e.Cause == "takeover" && e.Pos == fix.Subject.Pos {
+			if fix.Subject.Cause != model.TakeoverCause || e.Cause == model.TakeoverCause && e.Pos == fix.Subject.Pos {
 				stake = max(stake, stakes[e])
 			}
 		}

@@ -144,7 +144,7 @@ func (e *evaluation) subject() model.Target {
 // refusal says why no block can be added to t, which is no service of the edited file. unused is a free name.
 func refusal(t model.Target, unused string) string {
 	what := "a " + t.Kind
-	if t.Kind == "service" {
+	if t.Kind == model.ServiceTarget {
 		what = "declared in another file"
 	}
 	return fmt.Sprintf("Nothing was added, because `%s` is %s. Show the results for a service of this file, such as a new "+

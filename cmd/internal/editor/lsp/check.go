@@ -244,7 +244,7 @@ func rootTargets(sys *model.System) []string {
 	needed := sys.Needed() // by node: something depends on it
 	var systems, topServices []string
 	for _, t := range sys.Targets {
-		if t.Kind == "system" {
+		if t.Kind == model.SystemTarget {
 			systems = append(systems, t.Name)
 		} else if !needed[t.Node] {
 			topServices = append(topServices, t.Name)

@@ -195,7 +195,7 @@ func TargetNames(targets []model.Target) []string {
 func PromoteErrors(diagnostics []model.Diagnostic) bool {
 	found := false
 	for i := range diagnostics {
-		if d := &diagnostics[i]; strings.HasPrefix(d.Code, "E") {
+		if d := &diagnostics[i]; d.IsError() {
 			d.Severity = model.Error
 			found = true
 		}

@@ -51,7 +51,7 @@ func (m *Model) addComponentTargets(ctx context.Context) {
 			t.Title = p.Title
 			t.Pos = p.Pos
 		}
-		t.Kind = "system" // also for a component with a requirement, so that all are treated alike
+		t.Kind = model.SystemTarget // also for a component with a requirement, so that all are treated alike
 	}
 	sortTargets(sys)
 	m.System = sys

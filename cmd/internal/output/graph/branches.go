@@ -132,7 +132,7 @@ func (d *blockDiagram) attachDeploys(standby int, ends []Edge) []Edge {
 	}
 	var services []string
 	for _, e := range candidates {
-		if service := d.subjectsOf(e)[0]; e.cause == "deploys" && isExposed[service] && !d.uncovered[e] {
+		if service := d.subjectsOf(e)[0]; e.cause == model.DeploysCause && isExposed[service] && !d.uncovered[e] {
 			d.uncovered[e] = true
 			if !isAlwaysNeeded[service] {
 				lines = append(lines, "some have a limited effect")

@@ -55,7 +55,7 @@ func (b *builder) describeNetwork(box *Node, index int) {
 	}
 	var events []event
 	for _, c := range b.causes {
-		if isNetworkCause(c.Cause) || c.Cause == "messages" && c.Name == net.Name {
+		if isNetworkCause(c.Cause) || c.Cause == model.MessagesCause && c.Name == net.Name {
 			events = append(events, eventOfCost(c))
 		}
 	}
@@ -63,7 +63,9 @@ func (b *builder) describeNetwork(box *Node, index int) {
 }
 
 // isNetworkCause reports whether a cause of downtime is a link failure or a partition.
-func isNetworkCause(cause string) bool { return cause == "link" || cause == "partition" }
+func isNetworkCause(cause string) bool {
+	return cause == model.LinkCause || cause == model.PartitionCause
+}
 
 // usesNetwork reports whether a model node or any of its dependencies communicates over the given network.
 func (b *builder) usesNetwork(node, network int) bool {

@@ -81,7 +81,7 @@ func (d *blockDiagram) open(node int, ends []Edge) []Edge {
 	}
 	for _, c := range d.causes { // Copies have the same failover, even if only one of them is usually in use.
 		e := eventOfCost(c)
-		if c.Cause == "takeover" && model.Unindexed(c.Subject()) == model.Unindexed(name) && d.shares[e] >= minShare && !d.uncovered[e] {
+		if c.Cause == model.TakeoverCause && model.Unindexed(c.Subject()) == model.Unindexed(name) && d.shares[e] >= minShare && !d.uncovered[e] {
 			declared = append(declared, e)
 		}
 	}

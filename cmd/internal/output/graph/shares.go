@@ -30,7 +30,7 @@ func (b *builder) levelShares() {
 	measured, _ := summary.SplitStandIns(summary.ShownCauses(b.System, b.Explanations[0].Result))
 	rows, _ := summary.Causes(measured, true /* list all */)
 	for _, row := range rows {
-		if row.Cause == model.PlannedWork.Cause() { // It has one row, whatever its shares are.
+		if row.Cause == model.MaintenanceCause { // It has one row, whatever its shares are.
 			continue
 		}
 		mean := row.Share / float64(len(row.Entries))
@@ -107,7 +107,7 @@ func (b *builder) noteDeploys(g *Graph) {
 }
 
 func isBadDeploy(e event) bool {
-	return e.cause == "deploys" && !model.ParseName(e.name).Drops
+	return e.cause == model.DeploysCause && !model.ParseName(e.name).Drops
 }
 
 // undrawnCauses returns the causes of downtime that no node of g represents.
@@ -136,7 +136,7 @@ func (b *builder) boxesFor(causes []model.Cost) []Node {
 	}
 	var boxes []Node
 	boxKey := func(row summary.Cause) string {
-		if row.Cause == model.Domain.Cause() && row.Share >= minShare { // Zones stay together, even if their shares differ.
+		if row.Cause == model.DomainCause && row.Share >= minShare { // Zones stay together, even if their shares differ.
 			return "domain " + model.Unindexed(b.nameOf(row.Cost))
 		}
 		return b.rowName(row)
@@ -154,7 +154,7 @@ func (b *builder) boxesFor(causes []model.Cost) []Node {
 			box.Name = membersText(b.arrayLabel(box.inAllCopies[0], ""), len(box.inAllCopies))
 		}
 		b.assignCauses(&box, events...)
-		if events[0].cause == model.Domain.Cause() {
+		if events[0].cause == model.DomainCause {
 			box.Kind = Domain
 		} else {
 			box.Lines = kindsOf(events)
@@ -171,7 +171,7 @@ func (b *builder) nameOf(c model.Cost) string {
 	switch {
 	case hasOwnDeclaration(c):
 		return model.MaintenanceOfSlot(name)
-	case c.Cause == "shock", c.Cause == model.CommonCause.Cause(), c.Cause == "start":
+	case c.Cause == model.ShockCause, c.Cause == model.SharedCause, c.Cause == model.StartCause:
 		return name
 	}
 	return jointName(b.subjectsOf(eventOfCost(c)))
@@ -308,7 +308,7 @@ func (b *builder) totalsOfCopies(g *Graph) map[int]float64 {
 func (b *builder) mainKind(box *Node) string {
 	kindOf := func(e event) string { return strings.Join(kindsOf([]event{e}), "") }
 	for _, same := range lists.Group(box.events, kindOf) {
-		if b.shareOf(same) > box.Share/2 && same[0].cause != model.ServiceItself.Cause() {
+		if b.shareOf(same) > box.Share/2 && same[0].cause != model.ItselfCause {
 			return kindOf(same[0])
 		}
 	}

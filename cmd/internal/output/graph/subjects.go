@@ -51,11 +51,11 @@ func (b *builder) indexSubjects() {
 	}
 	for _, m := range sys.Maintenances {
 		add(model.MaintenanceEvent(m.Name, m.Pos), b.partNames(m.Takes)...)
-		add(model.Event{Name: model.Name{Declared: m.Name, Drops: true}.String(), Cause: "deploys"}, b.partNames(m.Takes)...)
+		add(model.Event{Name: model.Name{Declared: m.Name, Drops: true}.String(), Cause: model.DeploysCause}, b.partNames(m.Takes)...)
 	}
 	for node := range sys.Nodes {
 		if n := &sys.Nodes[node]; n.Kind == model.Called && n.Call.Network != model.None {
-			lost := model.Event{Name: sys.Networks[n.Call.Network].Name, Cause: "messages"}
+			lost := model.Event{Name: sys.Networks[n.Call.Network].Name, Cause: model.MessagesCause}
 			add(lost, b.declaredNames(sys.NameOf(n.Children[0]))...)
 		}
 	}
@@ -122,7 +122,7 @@ func (b *builder) affectedBy(events []event) []string {
 // behindFailovers returns the names of the components in each group whose failover is among the causes.
 func (b *builder) behindFailovers(events []event) (names []string) {
 	for _, e := range events {
-		if e.cause == "takeover" && b.contents[e.name] == nil { // Otherwise the group declares them, and affectedBy has them.
+		if e.cause == model.TakeoverCause && b.contents[e.name] == nil { // Otherwise the group declares them, and affectedBy has them.
 			names = append(names, b.partNames(b.System.PartsBehind(b.declared[e.name]...))...)
 		}
 	}
@@ -132,11 +132,11 @@ func (b *builder) behindFailovers(events []event) (names []string) {
 // hasOwnDeclaration reports whether a cause is declared with a name of its own, apart from the components that it acts
 // on.
 func hasOwnDeclaration(c model.Cost) bool {
-	if c.Cause == model.PlannedWork.Cause() {
+	if c.Cause == model.MaintenanceCause {
 		name := model.MaintenanceOfSlot(c.Name)
 		return name[strings.LastIndexByte(name, '.')+1:] != "maintenance"
 	}
-	return c.Cause == "crew" || c.Cause == "messages"
+	return c.Cause == model.CrewCause || c.Cause == model.MessagesCause
 }
 
 // holders has the boxes of a graph that represent each name.

@@ -117,7 +117,7 @@ func (r *Report) SetHeadline(chosen []string) {
 		// Some targets show only one aspect of another target, such as its long outages or the reads of a store.
 		// Record which target that is.
 		onlyLongOutages := t.Over > 0 // t counts only the outages that last longer than t.Over seconds
-		if onlyLongOutages || t.Kind == "store" {
+		if onlyLongOutages || t.Kind == model.StoreTarget {
 			res.ViewOf = summary.ViewOf(r.System, t)
 		}
 		res.Component = summary.IsComponent(r.System, t.Name)

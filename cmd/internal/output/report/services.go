@@ -69,7 +69,7 @@ func (o *overview) listedResults() (listed *Report, leftOut int) {
 	listed = o.withStoresFolded()
 	leftOut = len(o.choice().Unlisted)
 	listed.Results = slices.DeleteFunc(listed.Results, func(res Result) bool {
-		isMinorView := res.Kind == "store" && res.ViewOf != "" && !o.InHeadline(res.Name) && rank(res) == other
+		isMinorView := res.Kind == model.StoreTarget && res.ViewOf != "" && !o.InHeadline(res.Name) && rank(res) == other
 		return o.isUnlisted(&res) || isMinorView && (o.terminal || leftOut > 0)
 	})
 	if o.tight && !o.Selected {
@@ -97,7 +97,7 @@ func (o *overview) listedResults() (listed *Report, leftOut int) {
 func (r *Report) withStoresFolded() *Report {
 	folded := *r
 	folded.Results = slices.DeleteFunc(slices.Clone(r.Results), func(res Result) bool {
-		if res.Kind != "store" || res.ViewOf == "" || r.InHeadline(res.Name) {
+		if res.Kind != model.StoreTarget || res.ViewOf == "" || r.InHeadline(res.Name) {
 			return false
 		}
 		store := r.ResultOf(res.ViewOf)

@@ -163,7 +163,7 @@ type Tally struct {
 func NewTally(diagnostics []model.Diagnostic) Tally {
 	lines := map[model.Pos]bool{}
 	for _, d := range diagnostics {
-		if summary.SkipsRequirement(d) {
+		if d.SkipsRequirement() {
 			lines[model.Pos{File: d.Pos.File, Line: d.Pos.Line}] = true
 		}
 	}

@@ -38,12 +38,12 @@ type Cause struct {
 
 // countedNouns has the kinds of cause that may share a row, each with the noun that the row counts.
 var countedNouns = map[string]string{
-	"itself":    "services", // failures that are declared on a service, not on a component
-	"deploys":   "services",
-	"takeover":  "groups",
-	"start":     "components",
-	"link":      "links",
-	"partition": "nodes",
+	model.ItselfCause:    "services", // failures that are declared on a service, not on a component
+	model.DeploysCause:   "services",
+	model.TakeoverCause:  "groups",
+	model.StartCause:     "components",
+	model.LinkCause:      "links",
+	model.PartitionCause: "nodes",
 }
 
 // Causes returns the rows for the causes of a service's downtime, the largest first. Causes that are below minShare or
@@ -154,7 +154,7 @@ func identityOf(c model.Cost) rowKey {
 
 // deploysLabel returns the label that tells the deploys of one service apart, such as "config". Only their title has it.
 func deploysLabel(c model.Cost) string {
-	if c.Cause != "deploys" {
+	if c.Cause != model.DeploysCause {
 		return ""
 	}
 	return model.ParseName(c.Title).Label
@@ -211,7 +211,7 @@ func newGrouping(causes []model.Cost) *grouping {
 // For a scheduled maintenance, the key is the same on all components, whatever their shares.
 func (g *grouping) replicaRow(c model.Cost) rowKey {
 	key := nameKey(c)
-	if c.Cause == "maintenance" {
+	if c.Cause == model.MaintenanceCause {
 		return key
 	}
 	if c.Simulated() {
@@ -327,7 +327,7 @@ func (c Cause) Name() string {
 		return fmt.Sprintf("%d outside services", count)
 	case count > 1 && countedNouns[c.Cause] != "" && !c.holdsCopies():
 		return c.largestNames()
-	case c.Cause == "maintenance":
+	case c.Cause == model.MaintenanceCause:
 		return GroupName(c.Cost.Name, c.Cause)
 	case count > 1 && c.isSubset:
 		return subsetName(c.Entries)
@@ -370,7 +370,7 @@ func (c Cause) largestNames() string {
 		names = append(names, name)
 	}
 	isRepeated := len(names) == 1 // such as a component that waits for several others
-	for listed := min(len(names), minGrouped); listed > 0 && !isRepeated && c.Cause != "link"; listed-- {
+	for listed := min(len(names), minGrouped); listed > 0 && !isRepeated && c.Cause != model.LinkCause; listed-- {
 		if text := lists.And(lists.Few(names, listed)); len(text) <= widest {
 			return text
 		}
@@ -464,7 +464,7 @@ func nameOf(c model.Cost) string {
 // Label returns the name followed by the kind, as in "api (bad deploys)". This is the wording of stored results,
 // which must not change. To show a cause, use [Names.Cause].
 func (c Cause) Label() string {
-	if c.Cause == "maintenance" && c.Name() == unnamedMaintenance {
+	if c.Cause == model.MaintenanceCause && c.Name() == unnamedMaintenance {
 		return c.Kind()
 	}
 	return withDetail(c.Name(), c.Kind())

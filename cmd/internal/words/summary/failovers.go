@@ -77,7 +77,7 @@ func innerFailovers(sys *model.System, standby *model.Node, causes []model.Cost)
 		return names
 	})
 	return lists.Filter(causes, func(c model.Cost) bool {
-		return c.Cause == "takeover" && users[c.Name] > 0 && users[c.Name] < len(standby.Children)
+		return c.Cause == model.TakeoverCause && users[c.Name] > 0 && users[c.Name] < len(standby.Children)
 	})
 }
 
@@ -156,7 +156,7 @@ func WithShownCauses(sys *model.System, x *model.Explanation) *model.Explanation
 func JoinFailovers(causes []model.Cost, failovers []Failover) []model.Cost {
 	for _, f := range failovers {
 		isTrigger := func(c model.Cost) bool {
-			return c.Cause != "deploys" && slices.Contains(f.Triggers, c.Name)
+			return c.Cause != model.DeploysCause && slices.Contains(f.Triggers, c.Name)
 		}
 		triggers := lists.Filter(causes, isTrigger)
 		if triggers == nil {
@@ -170,7 +170,7 @@ func JoinFailovers(causes []model.Cost, failovers []Failover) []model.Cost {
 
 // asCause adds up the triggers of f, of which the first is the largest. The squares of their errors add up.
 func (f Failover) asCause(triggers []model.Cost) model.Cost {
-	c := model.Cost{Name: f.Standby.Name, Title: f.Standby.Title, Pos: f.Standby.Pos, Cause: "takeover"}
+	c := model.Cost{Name: f.Standby.Name, Title: f.Standby.Title, Pos: f.Standby.Pos, Cause: model.TakeoverCause}
 	var below, above float64
 	for _, t := range triggers {
 		c.Share += t.Share
@@ -208,7 +208,7 @@ const triggerLead = "largest cause"
 
 // TopTrigger returns a text such as "largest cause: db" for a cause that JoinFailovers has added, and "" for any other.
 func TopTrigger(c model.Cost) string {
-	if c.Cause != "takeover" || c.Modes == nil || len(*c.Modes) != 1 {
+	if c.Cause != model.TakeoverCause || c.Modes == nil || len(*c.Modes) != 1 {
 		return ""
 	}
 	if _, name, found := strings.Cut((*c.Modes)[0].Name, triggerLead); found {

@@ -72,7 +72,7 @@ func chooseAmong(sys *model.System, all []model.Target, selected []string) []str
 	}
 	top := namesOf(topLevel(sys, foreground(sys, all)))
 	required := lists.Filter(withRequirements(sys, all), func(t model.Target) bool {
-		return slices.Contains(top, t.Name) || t.Public || t.Kind == "service" && hasSLO(sys, t.Name)
+		return slices.Contains(top, t.Name) || t.Public || t.Kind == model.ServiceTarget && hasSLO(sys, t.Name)
 	})
 	if only := topLevel(sys, required); len(only) == 1 {
 		return namesOf(only)
@@ -115,30 +115,30 @@ func candidates(sys *model.System) []model.Target {
 func withoutCalledStores(sys *model.System, targets []model.Target) []model.Target {
 	var callers []int
 	for _, t := range targets {
-		if t.Kind != "store" && !t.Background {
+		if t.Kind != model.StoreTarget && !t.Background {
 			callers = append(callers, t.Node)
 		}
 	}
 	below := sys.Below(callers...)
 	isCalled := map[string]bool{}
 	for _, view := range sys.Targets {
-		if view.Kind == "store" && below[view.Node] {
+		if view.Kind == model.StoreTarget && below[view.Node] {
 			isCalled[ViewOf(sys, view)] = true
 		}
 	}
 	return lists.Filter(targets, func(t model.Target) bool { return !isCalled[t.Name] })
 }
 
-func isSystem(t model.Target) bool { return t.Kind == "system" }
+func isSystem(t model.Target) bool { return t.Kind == model.SystemTarget }
 
 // servesUsers reports whether t can be what users reach. That holds for every target but a group of components. A
 // failover between regions, for example, is a standby of services.
 func servesUsers(sys *model.System, t model.Target) bool {
-	if t.Kind == "standby" {
+	if t.Kind == model.StandbyTarget {
 		standby := sys.StandbyOf(t)
 		return standby != model.None && sys.Stacked(standby)
 	}
-	return t.Kind != "quorum"
+	return t.Kind != model.QuorumTarget
 }
 
 // IsComponent reports whether the named target is a single component with a backup or a requirement, whose kind is
@@ -147,7 +147,7 @@ func IsComponent(sys *model.System, name string) bool {
 	if p := sys.ProtectionOf(name); p != nil {
 		return p.Standby == model.None && len(p.Holders) == 1 && sys.Parts[p.Holders[0]].Name == name
 	}
-	isTarget := func(t model.Target) bool { return t.Name == name && t.Kind == "standby" }
+	isTarget := func(t model.Target) bool { return t.Name == name && t.Kind == model.StandbyTarget }
 	isPart := func(p model.Part) bool { return p.Name == name && p.Kind == model.Component }
 	return slices.ContainsFunc(sys.Targets, isTarget) && slices.ContainsFunc(sys.Parts, isPart)
 }
@@ -159,14 +159,14 @@ func ViewOf(sys *model.System, t model.Target) string {
 	if !isView {
 		store, isView = strings.CutSuffix(t.Name, ".write")
 	}
-	isView = isView && t.Kind == "store"
+	isView = isView && t.Kind == model.StoreTarget
 	if t.Over == 0 && !isView { // Over is the length above which an outage counts
 		return ""
 	}
 	for i := range sys.Targets {
 		whole := &sys.Targets[i]
 		isLongOutages := t.Over > 0 && whole.Over == 0 && whole.Node == t.Node && whole.Kind == t.Kind
-		isOperation := isView && whole.Name == store && whole.Kind == "store"
+		isOperation := isView && whole.Name == store && whole.Kind == model.StoreTarget
 		if isLongOutages || isOperation {
 			return whole.Name
 		}

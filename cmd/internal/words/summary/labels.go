@@ -164,15 +164,15 @@ func (n *Names) isOnlyIn(owner, title string) bool {
 // Event labels a failure, as in "Shop API (bad deploys)" or "Web server (web[1], failed undetected)".
 func (n *Names) Event(e model.Event) string {
 	detail := cmp.Or(e.Detail, e.How)
-	if e.Cause == "module" { // its name or its detail lists the components
+	if e.Cause == model.ModuleCause { // its name or its detail lists the components
 		return e.Label()
 	}
 	name, kind := e.NameAndKind()
 	switch parsed := model.ParseName(name); {
-	case e.Cause == "itself" && parsed.Label != "": // a failure with `hits`
+	case e.Cause == model.ItselfCause && parsed.Label != "": // a failure with `hits`
 		name = parsed.Owner()
 		kind = parsed.Label
-	case e.Cause == "maintenance" && parsed.Role == unnamedMaintenance:
+	case e.Cause == model.MaintenanceCause && parsed.Role == unnamedMaintenance:
 		name = parsed.Declared
 	}
 	l := n.subjectOf(e, name)
@@ -187,9 +187,9 @@ const unnamedMaintenance = "maintenance"
 func (n *Names) subjectOf(e model.Event, name string) label {
 	parsed := model.ParseName(e.Name)
 	switch title := model.ParseName(e.Title); {
-	case e.Cause == "maintenance" && name == unnamedMaintenance:
+	case e.Cause == model.MaintenanceCause && name == unnamedMaintenance:
 		return label{}
-	case e.Cause == "maintenance":
+	case e.Cause == model.MaintenanceCause:
 		return n.labelOf(name, "")
 	case e.Cause == model.RecoveryCause:
 		recovery := model.ParseEvent(name)
@@ -197,10 +197,10 @@ func (n *Names) subjectOf(e model.Event, name string) label {
 		recovery.Name = l.subject
 		l.subject = recovery.String()
 		return l
-	case e.Cause == "deploys" && title.Label != "" && title.Declared == parsed.Declared:
+	case e.Cause == model.DeploysCause && title.Label != "" && title.Declared == parsed.Declared:
 		// The deploys have a label, but their service has no title.
 		return label{subject: model.Name{Declared: name, Label: title.Label}.String()}
-	case e.Cause == "itself" && model.ParseName(name).Label == "":
+	case e.Cause == model.ItselfCause && model.ParseName(name).Label == "":
 		// The title of a failure with `hits` ends with its label, which becomes the kind.
 		return n.labelOf(name, strings.TrimSuffix(e.Title, model.Name{Label: parsed.Label}.String()))
 	}
@@ -245,9 +245,9 @@ func (n *Names) causeLabel(c Cause) label {
 	}
 	var l label
 	switch copies := lists.UniqueBy(c.Entries, nameOf); {
-	case c.Cause == "maintenance" && c.Name() == unnamedMaintenance && !c.Own:
+	case c.Cause == model.MaintenanceCause && c.Name() == unnamedMaintenance && !c.Own:
 		l = n.maintained(c)
-	case c.Cause == "maintenance":
+	case c.Cause == model.MaintenanceCause:
 		l = n.subjectOf(e, c.Name())
 	case len(copies) <= 1:
 		l = n.subjectOf(e, nameOf(c.Cost))
@@ -260,7 +260,7 @@ func (n *Names) causeLabel(c Cause) label {
 		}
 	}
 	l.kind = c.Kind()
-	if c.Cause == "takeover" && c.Modes == nil && n.MayNotSwitch(c.Cost.Name) {
+	if c.Cause == model.TakeoverCause && c.Modes == nil && n.MayNotSwitch(c.Cost.Name) {
 		l.kind += " and failed failovers"
 	}
 	return l
@@ -281,9 +281,9 @@ func kindLabel(c Cause) label {
 	counted := fmt.Sprintf("%d %s", c.declarations(), countedNouns[c.Cause])
 	kind := c.Kind()
 	switch {
-	case c.Mode() != "" || c.Cause == "start": // These kinds need not be nouns.
+	case c.Mode() != "" || c.Cause == model.StartCause: // These kinds need not be nouns.
 		return label{subject: counted, kind: kind}
-	case c.Cause == "link":
+	case c.Cause == model.LinkCause:
 		kind = "failures"
 	}
 	return label{subject: kind + " of " + counted}

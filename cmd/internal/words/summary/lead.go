@@ -172,7 +172,7 @@ func shareService(sys *model.System, targets []model.Target) bool {
 	for _, t := range targets {
 		below := sys.Below(t.Node)
 		for i := range sys.Targets {
-			if other := &sys.Targets[i]; other.Kind != "service" || !below[other.Node] {
+			if other := &sys.Targets[i]; other.Kind != model.ServiceTarget || !below[other.Node] {
 				continue
 			}
 			if needed[i] {

@@ -245,7 +245,7 @@ func (n *Names) Fix(fix model.Improvement) model.Improvement {
 		fix.Move = n.Move(*fix.Move)
 		return fix
 	}
-	if fix.Change == model.HalfRepair && fix.Subject.Cause == "takeover" && n.MayNotSwitch(fix.Subject.Name) {
+	if fix.Change == model.HalfRepair && fix.Subject.Cause == model.TakeoverCause && n.MayNotSwitch(fix.Subject.Name) {
 		fix.Subject.Detail = "when it works" // The cause of downtime with that name includes the failed failovers.
 	}
 	if fix.Change == model.HalfDetect && n.isTested[model.Unindexed(fix.Subject.Name)] {
@@ -259,7 +259,7 @@ func (n *Names) Fix(fix model.Improvement) model.Improvement {
 	subjects := strings.Split(fix.Subject.Name, " and ")
 	for i, name := range subjects {
 		subjects[i] = n.Title(name, numbered)
-		if fix.Subject.Cause == "takeover" {
+		if fix.Subject.Cause == model.TakeoverCause {
 			name = withoutRoute(name)
 			subjects[i] = n.Title(name, numbered)
 			if namesFailover(subjects[i]) {
@@ -268,7 +268,7 @@ func (n *Names) Fix(fix model.Improvement) model.Improvement {
 		}
 	}
 	hasOwnTitle := fix.Subject.Title != "" && fix.Subject.Title != n.titles[model.Unindexed(fix.Subject.Name)]
-	if fix.Subject.Cause == "deploys" && hasOwnTitle { // It includes the label of the deploys.
+	if fix.Subject.Cause == model.DeploysCause && hasOwnTitle { // It includes the label of the deploys.
 		subjects = []string{fix.Subject.Title}
 	}
 	if dot := strings.LastIndexByte(fix.Subject.Name, '.'); dot > 0 && fix.InEachCopy {

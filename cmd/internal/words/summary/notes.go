@@ -85,12 +85,6 @@ func WorthActingOn(notes []model.Diagnostic, shown []Shown) []model.Diagnostic {
 	})
 }
 
-// SkipsRequirement reports whether d is an error in a requirement. Only `nines check` fails on it. Other commands get it
-// as a warning with the code of an error, and skip the requirement.
-func SkipsRequirement(d model.Diagnostic) bool {
-	return d.Severity == model.Warning && strings.HasPrefix(d.Code, "E")
-}
-
 // WithoutMinor returns a copy of list without the diagnostics about things that the author probably intends.
 func WithoutMinor(list []model.Diagnostic) []model.Diagnostic {
 	return lists.Filter(list, func(d model.Diagnostic) bool { return !d.Minor })

@@ -8,7 +8,7 @@ import (
 // IsSinglePoint reports whether an event that makes requests fail by itself is a single point of failure. It is if the
 // requests keep failing until it is repaired. An interruption that ends with detection or a failover does not count.
 func IsSinglePoint(e model.Event) bool {
-	isFailover := e.Cause == "takeover" || e.Cause == "reduced_service"
+	isFailover := e.Cause == model.TakeoverCause || e.Cause == model.ReducedServiceCause
 	return !isFailover && e.How != model.Lost.String() && e.Subject() == e.Name
 }
 

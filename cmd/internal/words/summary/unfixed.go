@@ -34,7 +34,7 @@ func Reduces(x *model.Explanation, fix model.Improvement, c Cause) bool {
 	if !Helps(x, fix) || !actsOn(x, fix, c) && !replicatesCulprit(x, fix, c) {
 		return false
 	}
-	isDomain := func(cost model.Cost) bool { return cost.Cause == model.Domain.Cause() }
+	isDomain := func(cost model.Cost) bool { return cost.Cause == model.DomainCause }
 	if fix.Change.Adds() && !lossOf(x, c.Cost).Up { // The saving of a replica comes first from its own group.
 		ofGroup := fix.LikelySaving(slices.DeleteFunc(slices.Clone(x.Budget), isDomain))
 		return SavedShare(x, fix)-ofGroup >= leastDomainReduction*c.Share
@@ -55,7 +55,7 @@ func replicatesCulprit(x *model.Explanation, fix model.Improvement, c Cause) boo
 func actsOn(x *model.Explanation, fix model.Improvement, c Cause) bool {
 	affectedShare := fix.AffectedShare()
 	return fix.Change != model.Perfect && slices.ContainsFunc(c.Entries, func(cost model.Cost) bool {
-		if fix.Subject.Cause == model.ColdStart.Cause() && cost.Cause == "start" { // they wait for the cold start
+		if fix.Subject.Cause == model.ColdStartCause && cost.Cause == model.StartCause { // they wait for the cold start
 			return true
 		}
 		isSubject := fix.Subject.Name == cost.Subject() && fix.Subject.Cause == cost.Cause
@@ -64,8 +64,8 @@ func actsOn(x *model.Explanation, fix model.Improvement, c Cause) bool {
 		}
 		isDetection := model.ParseName(cost.Name).Undetected
 		switch {
-		case fix.Subject.Cause == "takeover": // a bad deploy triggers no failover
-			return cost.Cause != "deploys"
+		case fix.Subject.Cause == model.TakeoverCause: // a bad deploy triggers no failover
+			return cost.Cause != model.DeploysCause
 		case isForOtherMode(fix, cost):
 			return false
 		case fix.Change == model.Capacity && isTotalLoss(lossOf(x, cost)): // nothing is left to use the capacity
@@ -88,7 +88,7 @@ func isTotalLoss(l model.Loss) bool { return !l.Up && l.Answered <= model.UpTole
 
 // isForOtherMode reports whether a fix changes some failure modes of a service, but not the one that is the given cause.
 func isForOtherMode(fix model.Improvement, cause model.Cost) bool {
-	changesModes := fix.Subject.Cause == model.ServiceItself.Cause() && fix.Change.IsWish() && fix.Edits != nil
+	changesModes := fix.Subject.Cause == model.ItselfCause && fix.Change.IsWish() && fix.Edits != nil
 	return changesModes && cause.Modes != nil && cause.Mode() != fix.Subject.Detail
 }
 
@@ -200,15 +200,15 @@ func whyNoFix(sys *model.System, x *model.Explanation, c Cause) string {
 		return "the changes that were tried barely reduce it"
 	}
 	switch c.Cost.Cause {
-	case model.Domain.Cause():
+	case model.DomainCause:
 		return "nines takes the outages of a failure domain as given"
-	case "shock", "common_cause":
+	case model.ShockCause, model.SharedCause:
 		return "it strikes several replicas at once, so remove what they have in common"
-	case "takeover":
+	case model.TakeoverCause:
 		return "it takes a faster detector, or fewer failovers"
-	case "timeout":
+	case model.TimeoutCause:
 		return "it takes faster answers or a longer timeout"
-	case "demand":
+	case model.DemandCause:
 		return "it takes more capacity, or less demand"
 	}
 	if x.Untried >= LeastSaving {
@@ -331,7 +331,7 @@ func HarmReason(sys *model.System, fix model.Improvement) string {
 	case fix.Change == model.Retry:
 		return "A retry adds load and takes time"
 	case fix.Change == model.HalfCheck || fix.Change == model.HalfDetect ||
-		fix.Subject.Cause == "takeover" && (fix.Change == model.Automate || fix.Change == model.HalfRepair):
+		fix.Subject.Cause == model.TakeoverCause && (fix.Change == model.Automate || fix.Change == model.HalfRepair):
 		return "It also reacts to short outages, which would have ended sooner on their own"
 	}
 	return ""

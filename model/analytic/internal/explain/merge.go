@@ -22,7 +22,7 @@ import (
 //   - a dependency with `tolerates`
 //   - a standby of services
 func HasRewrittenCuts(sys *model.System, x *model.Explanation) bool {
-	isModule := func(s model.Single) bool { return s.Cause == causeModule }
+	isModule := func(s model.Single) bool { return s.Cause == model.ModuleCause }
 	isRewritten := func(node int) bool { return sys.Nodes[node].Kind == model.Tolerant || sys.Stacked(node) }
 	return slices.ContainsFunc(x.Singles, isModule) || slices.ContainsFunc(sys.HardBelow(x.Target.Node), isRewritten)
 }
@@ -38,7 +38,7 @@ func TakeCutSets(x, outline *model.Explanation) {
 		name := single.String()
 		isSameSingle := func(s model.Single) bool { return s.String() == name }
 		isItsDetection := func(s model.Single) bool { return s.Name == single.Name+model.DetectionSuffix }
-		if single.Cause == causeFailover && slices.ContainsFunc(x.Singles, isItsDetection) {
+		if single.Cause == model.TakeoverCause && slices.ContainsFunc(x.Singles, isItsDetection) {
 			sameSingles = false
 			continue // the failover in x lacks the time to detect the failure
 		}
@@ -176,7 +176,7 @@ func toleratedDependencies(sys *model.System) []toleratedDependency {
 			continue
 		}
 		d := toleratedDependency{
-			event:  model.Event{Name: sys.NameOf(node), Cause: model.Component.Cause()},
+			event:  model.Event{Name: sys.NameOf(node), Cause: model.ComponentCause},
 			inside: map[model.Event]bool{},
 		}
 		for _, e := range causesInside(sys, node) {

@@ -175,7 +175,7 @@ func (p *proposer) spreadOut(sets []replicaSet) (fix model.Improvement, ok bool)
 	}
 	allNames := result.Names(lists.Unique(names), "and")
 	fix = model.Improvement{
-		Subject: model.Event{Name: allNames, Cause: model.Component.Cause(), Pos: at[0]},
+		Subject: model.Event{Name: allNames, Cause: model.ComponentCause, Pos: at[0]},
 		Parts:   1,
 		Change:  model.SpreadOut,
 		Where:   model.Unindexed(p.sys.Parts[sets[0].domains[0]].Name),

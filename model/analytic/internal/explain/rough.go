@@ -105,7 +105,7 @@ func outagesOf(sys *model.System, e model.Event, parts map[string]int) (outages 
 	for i := range sys.Nodes {
 		switch n := &sys.Nodes[i]; {
 		case n.Name != e.Name:
-		case n.Kind == model.Service && n.Deploys != model.None && e.Cause == "deploys":
+		case n.Kind == model.Service && n.Deploys != model.None && e.Cause == model.DeploysCause:
 			return []outage{{rate: 1, detect: sys.Deploys[n.Deploys].Detect, repair: sys.Deploys[n.Deploys].Rollback}}
 		case n.Waiting != nil:
 			return []outage{{rate: 1, detect: n.Waiting.Detect, repair: n.Waiting.Switch}}

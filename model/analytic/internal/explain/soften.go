@@ -47,7 +47,7 @@ func (p *proposer) softenings(t model.Target, causes []model.Cost) []model.Impro
 	var fixes []model.Improvement
 	for _, d := range firstN(dependencies, maxSoftened) {
 		n := &p.sys.Nodes[d.node]
-		subject := model.Event{Name: n.Name, Title: n.Title, Cause: model.Component.Cause(), Pos: n.Pos}
+		subject := model.Event{Name: n.Name, Title: n.Title, Cause: model.ComponentCause, Pos: n.Pos}
 		if n.Kind == model.Leaf {
 			subject = structure.PartEvent(p.sys, n.Part)
 		}
@@ -81,7 +81,7 @@ func (p *proposer) longerTolerances(t model.Target) []model.Improvement {
 	for _, nodes := range lists.Group(tolerant, clauseOf) {
 		first := &sys.Nodes[nodes[0]]
 		fix := model.Improvement{
-			Subject:   model.Event{Name: nameOf(nodes[0]), Cause: model.Component.Cause(), Pos: first.Pos},
+			Subject:   model.Event{Name: nameOf(nodes[0]), Cause: model.ComponentCause, Pos: first.Pos},
 			Parts:     1,
 			Change:    model.TolerateLonger,
 			Tolerates: model.ToleranceFactor * first.Tolerates,

@@ -44,7 +44,7 @@ func (a *adviser) enqueue(fix model.Improvement, load func(*model.Improvement) *
 		return nil
 	}
 	for k, stack := range a.stacks { // the solver's version of the system lacks what is inside them
-		if stack.Pos == fix.Subject.Pos && fix.Subject.Cause == causeFailover {
+		if stack.Pos == fix.Subject.Pos && fix.Subject.Cause == model.TakeoverCause {
 			fix.Affects = slices.Concat(fix.Affects, a.stackCauses[k])
 		}
 	}
@@ -65,7 +65,7 @@ func (a *adviser) mostSaved(fix model.Improvement) float64 {
 	// The time that a failover between stacks takes counts toward the failures that trigger it.
 	isSubject := func(stack *model.Node) bool { return stack.Pos == fix.Subject.Pos }
 	// A cold start counts toward the services that wait for it.
-	if causes == nil || fix.Subject.Cause == model.ColdStart.Cause() || slices.ContainsFunc(a.stacks, isSubject) {
+	if causes == nil || fix.Subject.Cause == model.ColdStartCause || slices.ContainsFunc(a.stacks, isSubject) {
 		return 1
 	}
 	share := fix.LikelySaving(causes)
@@ -155,7 +155,7 @@ func (a *adviser) rateBatch(batch []*trial) {
 // lose messages and time out, and one retry then fixes both.
 func (a *adviser) record(fix model.Improvement) {
 	isSameRetry := func(old model.Improvement) bool {
-		isForCalls := fix.Change == model.Retry && fix.Subject.Cause != model.Component.Cause()
+		isForCalls := fix.Change == model.Retry && fix.Subject.Cause != model.ComponentCause
 		return isForCalls && old.Change == model.Retry && result.Descending(old.Unavailability, fix.Unavailability) == 0
 	}
 	if a.opts.Asked != nil || !slices.ContainsFunc(a.found.Improvements, isSameRetry) {

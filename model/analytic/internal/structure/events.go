@@ -17,7 +17,7 @@ func PartEvent(sys *model.System, part int) model.Event {
 
 // TakeoverEvent returns the event that represents the failovers of a standby or the elections of a quorum in reports.
 func TakeoverEvent(n *model.Node) model.Event {
-	return model.Event{Name: n.Name, Title: n.Title, Cause: "takeover", Pos: n.Pos}
+	return model.Event{Name: n.Name, Title: n.Title, Cause: model.TakeoverCause, Pos: n.Pos}
 }
 
 // DeploysEvent returns the event that represents the bad deploys of a service in reports.
@@ -75,7 +75,7 @@ func (g *Group) couplingCauses() []model.Event {
 	// The other events are shocks and maintenance. Rename each shock from "web" to "shock of web", because callers
 	// print only the name.
 	for i := failovers; i < len(all); i++ {
-		if isShock := all[i].Cause != model.PlannedWork.Cause(); isShock {
+		if isShock := all[i].Cause != model.MaintenanceCause; isShock {
 			all[i].Name = all[i].String()
 		}
 	}
@@ -112,7 +112,7 @@ func (s *Structure) Subject(b *Block) model.Event {
 	case b.Group != nil && b.Group.OnlyPart() != model.None:
 		return PartEvent(s.Sys, b.Group.OnlyPart())
 	case b.Group != nil:
-		return model.Event{Name: b.Group.name(), Cause: "module", Pos: b.Group.couplingCauses()[0].Pos}
+		return model.Event{Name: b.Group.name(), Cause: model.ModuleCause, Pos: b.Group.couplingCauses()[0].Pos}
 	case b.Deploys != model.None:
 		return DeploysEvent(s.Sys, &s.Sys.Deploys[b.Deploys])
 	}

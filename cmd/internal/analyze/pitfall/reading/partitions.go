@@ -42,7 +42,7 @@ func (f *finder) partitionedQuorum() {
 		for _, t := range f.sys.Targets {
 			s := f.declaredAt[t.Pos]
 			places, isCaller := f.placesOfCaller(t.Node, i, network)
-			if s == nil || t.Kind != "service" || !isCaller || len(places) == 0 || written.All[*syntax.Reaches](s) != nil {
+			if s == nil || t.Kind != model.ServiceTarget || !isCaller || len(places) == 0 || written.All[*syntax.Reaches](s) != nil {
 				continue
 			}
 			var branches []string

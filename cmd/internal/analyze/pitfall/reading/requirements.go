@@ -120,7 +120,7 @@ func (f *finder) innerRecoveryPoint() {
 		outer := f.sys.Targets[q.Target]
 		below := f.sys.Below(outer.Node)
 		for i, t := range f.sys.Targets {
-			if !below[t.Node] || required[i] || (t.Kind != "standby" && t.Kind != "store") {
+			if !below[t.Node] || required[i] || (t.Kind != model.StandbyTarget && t.Kind != model.StoreTarget) {
 				continue
 			}
 			f.add(r, replace(r.Subject, t.Name)).

@@ -269,7 +269,7 @@ func shiftText(event string, seconds float64, isWorse bool) string {
 		direction = "more"
 	}
 	subject := eventPhrase(event) + " causes"
-	if e := model.ParseEvent(event); e.Cause == "deploys" {
+	if e := model.ParseEvent(event); e.Cause == model.DeploysCause {
 		subject = "bad deploys of " + inlineCode(e.Name) + " cause"
 	}
 	return fmt.Sprintf("%s about %s %s downtime per year", subject, quantity.Duration(seconds), direction)
@@ -280,13 +280,13 @@ func eventPhrase(event string) string {
 	e := model.ParseEvent(event)
 	name, _ := e.NameAndKind()
 	switch {
-	case e.Cause == "deploys":
+	case e.Cause == model.DeploysCause:
 		return "a bad deploy of " + inlineCode(e.Name)
-	case e.Cause == "takeover":
+	case e.Cause == model.TakeoverCause:
 		return "a failover of " + inlineCode(name)
 	case e.How != "":
 		return "an undetected failure of " + inlineCode(e.Name)
-	case e.Cause == "itself":
+	case e.Cause == model.ItselfCause:
 		return inlineCode(e.Name)
 	}
 	return inlineCode(event)

@@ -145,7 +145,7 @@ func logTime(seconds float64) string {
 
 // happeningText returns a sentence that says what happened to which component, without the effects.
 func happeningText(h *happening) string {
-	if h.Cause == "deploys" {
+	if h.Cause == model.DeploysCause {
 		return "a bad deploy of " + safe.Text(h.Name) + " " + h.What
 	}
 	return safe.Text(summary.NamesIn().Cause(summary.Cause{Cost: model.Cost{Name: h.Name, Cause: h.Cause}})) + " " + h.What

@@ -22,9 +22,6 @@ const (
 	impactLegend = "IMPACT is the share of requests that fail."
 )
 
-// moduleCause is the kind of cause for a whole set of interacting components that was not analyzed one by one.
-const moduleCause = "module"
-
 // Causes lists the causes of the loss that the story names, and marks the single points of failure. If the loss cannot
 // be divided among causes, it lists only the single points of failure.
 func (v TargetView) Causes() layout.Block {
@@ -84,7 +81,7 @@ func (v TargetView) dividedCauses() layout.Block {
 		interval := ""
 		if v.Complete && v.focused == nil { // Complete is set by --all
 			interval = c.Interval()
-			if v.Target.Kind == "service" {
+			if v.Target.Kind == model.ServiceTarget {
 				origin = report.OriginOf(c)
 			}
 		}
@@ -198,7 +195,7 @@ func (v TargetView) unlistedSinglePoints(rows []summary.Cause) []string {
 	}
 	var labels []string
 	for _, s := range summary.SinglePoints(v.Explanation) {
-		if s.Cause == moduleCause { // SinglePointsRemark reports these
+		if s.Cause == model.ModuleCause { // SinglePointsRemark reports these
 			continue
 		}
 		name := s.Name
@@ -260,7 +257,7 @@ func (v TargetView) SinglePointsRemark() string {
 		return "There is no single point of failure, but one failure can make requests fail if detection or failover is slow or fails."
 	}
 	for _, s := range v.Singles {
-		if s.Cause == moduleCause {
+		if s.Cause == model.ModuleCause {
 			return "The single points of failure among " + safe.Text(s.Name) +
 				" were not calculated: these components have too many combinations of states."
 		}

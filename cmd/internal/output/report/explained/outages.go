@@ -22,7 +22,7 @@ func (v TargetView) outagesStarted(rows []summary.Cause) (shares []float64) {
 	hasBlank := false
 	for _, c := range rows {
 		share := index.shareOf(c)
-		if share == 0 && c.Cost.Cause == "takeover" && c.Share >= summary.LargeShare {
+		if share == 0 && c.Cost.Cause == model.TakeoverCause && c.Share >= summary.LargeShare {
 			return nil
 		}
 		shares = append(shares, share)
@@ -86,7 +86,7 @@ func (index *starterIndex) shareOf(row summary.Cause) (share float64) {
 		}
 	}
 	for _, entry := range row.Entries {
-		isJoined := entry.Cause == "takeover" && entry.Modes != nil // see summary.JoinFailovers
+		isJoined := entry.Cause == model.TakeoverCause && entry.Modes != nil // see summary.JoinFailovers
 		// The outages of several failure modes are known only together.
 		if isJoined || index.severalModes[causeKey{name: entry.Subject(), kind: entry.Cause}] {
 			return 0

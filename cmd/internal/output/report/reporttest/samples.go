@@ -35,7 +35,7 @@ func Values(method model.Method, of map[model.Measure]float64) []model.Value {
 // Result returns the exact result of a service with the unavailability u, and with an MTTF in seconds.
 func Result(name string, u, mttf float64) model.Result {
 	return model.Result{
-		Target: model.Target{Name: name, Kind: "service"},
+		Target: model.Target{Name: name, Kind: model.ServiceTarget},
 		Values: Values(model.Exact, map[model.Measure]float64{
 			model.Availability:   1 - u,
 			model.Unavailability: u,
@@ -53,7 +53,7 @@ const Hostile = "a\x1b[31m<b>|`x`\n::error::]]>,%"
 func Shop() *model.System {
 	return &model.System{
 		Title:   Hostile,
-		Targets: []model.Target{{Name: "shop", Kind: "system"}},
+		Targets: []model.Target{{Name: "shop", Kind: model.SystemTarget}},
 		Nodes:   []model.Node{{Kind: model.Series}},
 		Params:  []model.Param{{Name: "pods", Value: 2}},
 	}
@@ -104,7 +104,7 @@ func Verdicts() []model.Verdict {
 		Note:    "bounds",
 	})
 	copied := &model.Improvement{
-		Subject:        model.Event{Name: Hostile, Cause: "component"},
+		Subject:        model.Event{Name: Hostile, Cause: model.ComponentCause},
 		Parts:          1,
 		Change:         model.OneMore,
 		Where:          "zone[2]",
