@@ -74,7 +74,7 @@ func TargetsThatCountFailures(s *model.System, targets []model.Target) map[strin
 }
 
 // ComponentsWithoutRepairTime returns the declared names of the components that t depends on and that have an
-// availability below 100 % but no repair time. Each name is listed once, without indexes. Common causes are left out.
+// availability between 0 and 100 % but no repair time. Each name is listed once, without indexes. Common causes are left out.
 func ComponentsWithoutRepairTime(s *model.System, t model.Target) []string {
 	var names []string
 	seen := map[string]bool{}
@@ -84,8 +84,7 @@ func ComponentsWithoutRepairTime(s *model.System, t model.Target) []string {
 		if name == "" {
 			name = model.Unindexed(p.Name)
 		}
-		lacksRepairTime := p.Static != nil && p.Static.Q > 0 // it has only an availability, which is below 100 %
-		if lacksRepairTime && p.Kind != model.CommonCause && !seen[name] {
+		if p.IsDrawn() && p.Kind != model.CommonCause && !seen[name] {
 			seen[name] = true
 			names = append(names, name)
 		}

@@ -167,6 +167,7 @@ func TestLostParts(t *testing.T) {
 	for t, row := range modeltest.Rows(t, 3, []struct{ member, site, plainMember, plainSite string }{
 		{"", "needs any of (gone, us)" + delay, "", "needs us"},
 		{"needs gone", "needs any of (a, us, pod)" + delay, "", "needs any of (us, pod)" + delay},
+		{"", "needs any of (gone, shaded, us, pod)" + delay, "", "needs any of (us, pod)" + delay},
 		{"needs any of (shaded, pod)", "needs any of (a, us)" + delay, "needs pod", "needs any of (a, us)" + delay},
 		{"", "runs 1 of (shaded, us, pod)" + delay, "", "runs 1 of (us, pod)" + delay},
 		{"optional gone", "needs any of (a, us)" + delay, "", "needs any of (a, us)" + delay},

@@ -95,6 +95,9 @@ const rarelyRemoved = 0.03
 // meanFailed returns an upper bound on the mean number of parts that are down around a node.
 func (l *Graph) meanFailed(node int) (mean float64) {
 	for _, part := range slices.Compact(slices.Sorted(slices.Values(l.sys.Around(node)))) {
+		if static := l.sys.Parts[part].Static; static != nil {
+			mean += static.Q
+		}
 		for _, m := range l.sys.Parts[part].DeclaredModes() {
 			if m.IsSpontaneous() && m.Repair != nil {
 				mean += (meanOf(m.Detect) + meanElapsed(m)) / m.Every.Mean()

@@ -109,6 +109,11 @@ func (l *Graph) NoteAssumedRepairs() {
 	}
 }
 
+// HelpForLostPart returns the help for an error that asks for the repair time of a part that is always down.
+func HelpForLostPart(name string) string {
+	return "`" + name + "` is never up, so no repair time fits. Remove it, or ask what its loss does with a `survives` requirement."
+}
+
 // RepairCases returns the repair times whose results enclose those of all others in the range. Frequent short outages
 // cost the most, unless they end before anything reacts. So the times lie close together up to the longest delay.
 func RepairCases(longestDelay float64) []float64 {

@@ -109,6 +109,9 @@ func (b *Builder) NeedsRepairer(part int) bool {
 func (b *Builder) RepairTimeHelp(part int) string {
 	p := &b.Sys.Parts[part]
 	declared := cmp.Or(p.Template, p.Name)
+	if p.IsAlwaysDown() {
+		return lower.HelpForLostPart(declared)
+	}
 	return fmt.Sprintf("Add a typical outage length after the availability of `%s`, such as `repair 1h`.", declared)
 }
 

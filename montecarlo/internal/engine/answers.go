@@ -97,7 +97,7 @@ const rowCacheSize = 1 << 15
 // that state. It has a second evaluator if p has a graph without announced maintenance.
 func newAnswers(p *Program) *answers {
 	a := &answers{
-		Evaluators:   []*graph.Evaluator{p.newEvaluator(p.Graph)},
+		Evaluators:   []*graph.Evaluator{p.initialEvaluator(p.Graph)},
 		observers:    p.newObservers(),
 		buffers:      p.Buffers,
 		Ledgers:      newLedgers(p.Sys),
@@ -107,7 +107,7 @@ func newAnswers(p *Program) *answers {
 		maxBytes:     maxCheapBytes / min(max(1, p.Subsystems), fewClusters),
 	}
 	if p.unannounced != nil {
-		a.Evaluators = append(a.Evaluators, p.newEvaluator(p.unannounced))
+		a.Evaluators = append(a.Evaluators, p.initialEvaluator(p.unannounced))
 	}
 	a.hashes = make([]uint64, len(a.observers))
 	for t := range a.observers {
@@ -117,8 +117,8 @@ func newAnswers(p *Program) *answers {
 	return a
 }
 
-// newEvaluator returns an evaluator of g in which the groups have failed over from the parts that are always down. These
-// parts themselves are static, so each run sets them.
+// newEvaluator returns an evaluator of g in which the groups have failed over from the parts that are always down, although
+// it shows all parts as up.
 func (p *Program) newEvaluator(g *graph.Graph) *graph.Evaluator {
 	ev := graph.NewEvaluator(g)
 	for _, set := range p.Sets {
@@ -127,6 +127,18 @@ func (p *Program) newEvaluator(g *graph.Graph) *graph.Evaluator {
 			ev.Propagate()
 		}
 	}
+	return ev
+}
+
+// initialEvaluator returns an evaluator of g in the state at time 0, before the static parts are drawn.
+func (p *Program) initialEvaluator(g *graph.Graph) *graph.Evaluator {
+	ev := p.newEvaluator(g)
+	for part := range p.Parts {
+		if p.Parts[part].Static && p.Sys.Parts[part].IsAlwaysDown() {
+			ev.SetPart(part, model.Down)
+		}
+	}
+	ev.Propagate()
 	return ev
 }
 

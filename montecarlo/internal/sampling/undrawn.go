@@ -6,69 +6,55 @@ import (
 	"slices"
 
 	"nines/montecarlo/internal/engine"
-	"nines/montecarlo/internal/graph"
 	"nines/montecarlo/internal/stats"
 )
 
-// Undrawn returns the harm per second to target from the static parts that some draws may never have drawn as down. As in
-// Unobserved, that is plausible if fewer than 3.7 such draws are expected, at 95% confidence. mayBias is the argument of
-// engine.Process.DrawStaticStates. It must not be called concurrently.
-//
-// A single part counts with its whole unavailability, because its harm may need any other failure. A pair counts if it
-// does harm by itself.
+// Undrawn returns the harm per second of uptime to target from the static parts, and the pairs of them, that some draws may
+// never have drawn as down. As in Unobserved, that is plausible if fewer than 3.7 such draws are expected, at 95%
+// confidence. mayBias is the argument of engine.Process.DrawStaticStates. It must not be called concurrently.
 func (p *Plan) Undrawn(target int, draws float64, mayBias bool, confidence float64) (harm stats.Vector) {
-	if len(p.StaticParts) == 0 || p.MeasuresPlannedDowntime() {
-		return harm
-	}
 	enough := -math.Log((1-confidence)/2) / draws // the chance in one draw
 	least := 1.0
-	undrawn := map[int]float64{} // by part: its unavailability
-	for _, part := range p.StaticParts {
-		if !p.Sys.Parts[part].IsDrawn() {
-			continue
-		}
-		chance := p.DrawnDown(mayBias, part)
-		least = min(least, chance)
-		if chance < enough {
-			undrawn[part] = p.Sys.Parts[part].Static.Q
-			if p.Scopes[target].CanDegrade {
-				harm[stats.DegradedTime] += undrawn[part]
-			}
+	var degrading []engine.StaticHarm
+	for i, part := range p.StaticParts {
+		if p.Sys.Parts[part].IsDrawn() {
+			least = min(least, p.DrawnDown(mayBias, part))
+			degrading = append(degrading, engine.StaticHarm{Parts: p.StaticParts[i : i+1], Loss: 1})
 		}
 	}
-	if len(undrawn) > 0 {
-		needs := p.Graph.HardDependencies(p.Sys.Targets[target].Node).Parts
-		for _, part := range graph.Distinct(p.Sys.WithDomainsAndCauses(needs)) {
-			harm[stats.DownTime] += undrawn[part]
-			harm[stats.UnservedTime] += undrawn[part]
-		}
+	if degrading == nil || least*least >= enough || p.MeasuresPlannedDowntime() { // No pair is rarer than least².
+		return harm
 	}
-	if least*least < enough { // No pair is rarer than that.
-		harm.Add(new(p.undrawnPairs(target, enough, mayBias)), 1)
+	if p.staticHarms == nil {
+		p.staticHarms = p.StaticHarms()
+	}
+	harm[stats.UnservedTime] = p.missingAmong(p.staticHarms[target], enough, mayBias)
+	harm[stats.DownTime] = harm[stats.UnservedTime]
+	if p.Scopes[target].CanDegrade {
+		harm[stats.DegradedTime] = p.missingAmong(degrading, enough, mayBias)
 	}
 	return harm
 }
 
-// undrawnPairs returns the harm per second to target from the pairs of static parts that may be missing. Many alike pairs
-// are drawn often enough together, so these are the pairs that weigh the most, until their chances add up to enough.
-func (p *Plan) undrawnPairs(target int, enough float64, mayBias bool) (harm stats.Vector) {
-	if p.staticPairs == nil {
-		p.staticPairs = p.StaticPairs()
-	}
-	chanceOf := func(pair engine.StaticPair, mayBias bool) float64 { return p.DrawnDown(mayBias, pair.Parts[:]...) }
-	weightOf := func(pair engine.StaticPair) float64 {
-		return pair.Loss * chanceOf(pair, false) / chanceOf(pair, mayBias)
-	}
-	pairs := p.staticPairs[target]
-	slices.SortStableFunc(pairs, func(a, b engine.StaticPair) int { return cmp.Compare(weightOf(b), weightOf(a)) })
-	chance := 0.0
-	for _, pair := range pairs {
-		chance += chanceOf(pair, mayBias)
-		if chance >= enough {
+// missingAmong returns the seconds that may be missing from harms, per second of uptime. Many alike harms are drawn
+// often enough together, so only those count that weigh the most in a draw, until their chances add up to enough. It
+// sorts harms.
+func (p *Plan) missingAmong(harms []engine.StaticHarm, enough float64, mayBias bool) (missing float64) {
+	meanLoss := func(h engine.StaticHarm) float64 { return h.Loss * p.DrawnDown(false, h.Parts...) }
+	weight := func(h engine.StaticHarm) float64 { return meanLoss(h) / p.DrawnDown(mayBias, h.Parts...) }
+	slices.SortStableFunc(harms, func(a, b engine.StaticHarm) int { return cmp.Compare(weight(b), weight(a)) })
+	rare := 0.0
+	for _, h := range harms {
+		chance := p.DrawnDown(mayBias, h.Parts...)
+		if chance >= enough { // It has been seen, which says nothing about the others.
+			continue
+		}
+		if rare += chance; rare >= enough {
 			break
 		}
-		harm[stats.DownTime] += chanceOf(pair, false)
-		harm[stats.UnservedTime] += pair.Loss * chanceOf(pair, false)
+		missing += meanLoss(h)
 	}
-	return harm
+	const most = 0.999 // keeps the odds finite
+	missing = min(missing, most)
+	return missing / (1 - missing)
 }

@@ -163,7 +163,8 @@ func (e *events) failedShare(set ...basicEvent) float64 {
 	// events. Start from the state in which everything works, which the first call calculates.
 	if e.givenWeights == nil {
 		const lossFactor = 0 // multiplies the probability of each lost message
-		e.allWorkingVars = e.Vars(e.CoinsLosing(lossFactor), structure.Perfect)
+		_, lost := e.givenLost()
+		e.allWorkingVars = e.Vars(e.CoinsLosing(lossFactor), structure.Override(lost, e.pi, structure.Perfect))
 		e.givenWeights = e.M.Weigh(e.allWorkingVars)
 	}
 	vars := slices.Clone(e.allWorkingVars)
@@ -251,7 +252,30 @@ func (e *events) singleCuts(sets *bdd.Families) bdd.Family {
 		}
 	}
 	const maxSize = 1
-	return sets.Minimal(e.M, e.topEvent, choices, maxSize)
+	top, _ := e.givenLost()
+	return sets.Minimal(e.M, top, choices, maxSize)
+}
+
+// givenLost returns the blocks of the components that are always down, and the top event while they are. If they bring
+// about the top event by themselves, it returns no blocks, so that they are its causes.
+func (e *events) givenLost() (top bdd.Ref, lost []*structure.Block) {
+	values := map[int]bool{}
+	for _, b := range e.blocks {
+		if !b.IsStatic() || b.IsDrawn() || e.pi(b)[0] > 0 {
+			continue
+		}
+		lost = append(lost, b)
+		for i, bit := range structure.Encode(e.pi(b)) {
+			values[b.First+i] = bit.P > 0
+		}
+	}
+	if lost == nil {
+		return e.topEvent, nil
+	}
+	if top = e.M.Restrict(e.topEvent, values); top == bdd.True {
+		return e.topEvent, nil
+	}
+	return top, lost
 }
 
 // addPaths counts the minimal path sets, and lists the likeliest of them in c. opts.Paths is the number to list. It
