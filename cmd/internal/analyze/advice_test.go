@@ -10,7 +10,7 @@ import (
 
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/model/modeltest"
 )
@@ -38,17 +38,17 @@ func adviceOf(t *testing.T, a *Analyzer, allFixes bool) *model.Explanation {
 // listedFixes returns the fixes that the usual advice lists, in its order.
 func listedFixes(x *model.Explanation) []model.Improvement {
 	helpful := slices.DeleteFunc(slices.Clone(x.Improvements), func(fix model.Improvement) bool {
-		return !summary.Helps(x, fix)
+		return !judge.Helps(x, fix)
 	})
 	var rows [][]model.Improvement
 	for _, fix := range helpful {
-		if last := len(rows) - 1; last >= 0 && summary.ShareRow(rows[last][0], fix) {
+		if last := len(rows) - 1; last >= 0 && judge.ShareRow(rows[last][0], fix) {
 			rows[last] = append(rows[last], fix)
 		} else {
 			rows = append(rows, []model.Improvement{fix})
 		}
 	}
-	return slices.Concat(summary.Listed(x, rows, summary.MaxFixes)...)
+	return slices.Concat(judge.Listed(x, rows, judge.MaxFixes)...)
 }
 
 // adviceModels returns the files on which the advice is tested.
@@ -86,14 +86,14 @@ func TestAdvice(t *testing.T) {
 			full := adviceOf(t, a, true)
 			wanted := listedFixes(full)
 			for _, fix := range full.Improvements {
-				if fix.Change.Adds() && summary.SavedShare(full, fix) <= -summary.LeastSaving {
+				if fix.Change.Adds() && judge.SavedShare(full, fix) <= -judge.LeastSaving {
 					wanted = append(wanted, fix)
 				}
 			}
 			for _, fix := range wanted {
 				isSame := func(other model.Improvement) bool { return slices.Equal(other.Edits, fix.Edits) }
 				if fix.Simulated == nil && !slices.ContainsFunc(brief.Improvements, isSame) {
-					t.Errorf("%q saves %.3f of the downtime, but was skipped", fix, summary.SavedShare(full, fix))
+					t.Errorf("%q saves %.3f of the downtime, but was skipped", fix, judge.SavedShare(full, fix))
 				}
 			}
 			for _, fix := range listedFixes(brief) {

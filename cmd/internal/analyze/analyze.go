@@ -13,6 +13,7 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
@@ -82,24 +83,24 @@ func (a *Analyzer) Requirements() []*model.Requirement {
 // Timed reports whether the user has asked about a particular period, by setting At or overriding the mission time.
 func (a *Analyzer) Timed() bool { return a.At > 0 || a.Variant.Mission > 0 }
 
-// Headline returns the selected services and systems, or else those that users call; see summary.Choose.
-func (a *Analyzer) Headline() []string { return summary.Choose(a.System, a.Targets) }
+// Headline returns the selected services and systems, or else those that users call; see judge.Choose.
+func (a *Analyzer) Headline() []string { return judge.Choose(a.System, a.Targets) }
 
 // Displayed returns the targets whose results the default text output needs, or nil for all.
 func (a *Analyzer) Displayed() []string { return summary.Displayed(a.System, a.Targets) }
 
-// Recorded returns the targets whose entries come first in JSON; see summary.Recorded.
-func (a *Analyzer) Recorded() []string { return summary.Recorded(a.System, a.Targets) }
+// Recorded returns the targets whose entries come first in JSON; see judge.Recorded.
+func (a *Analyzer) Recorded() []string { return judge.Recorded(a.System, a.Targets) }
 
-// Watched returns the headline services, after any system below them that programs expect; see summary.Watched.
+// Watched returns the headline services, after any system below them that programs expect; see judge.Watched.
 func (a *Analyzer) Watched() []string {
-	return lists.Unique(slices.Concat(summary.Watched(summary.AsWritten(a.System), a.Targets), a.Headline()))
+	return lists.Unique(slices.Concat(judge.Watched(judge.AsWritten(a.System), a.Targets), a.Headline()))
 }
 
 // Expected returns the services whose entries and plans programs rely on, and then any other headline service.
 func (a *Analyzer) Expected() []string {
-	watched := summary.Watched(a.System, a.Targets)
-	return lists.Unique(slices.Concat(watched, summary.ChooseAsCompiled(a.System, a.Targets), a.Headline()))
+	watched := judge.Watched(a.System, a.Targets)
+	return lists.Unique(slices.Concat(watched, judge.ChooseAsCompiled(a.System, a.Targets), a.Headline()))
 }
 
 // isSelected reports whether a.Targets contains the named service or system. An empty a.Targets selects every name.
@@ -108,15 +109,15 @@ func (a *Analyzer) isSelected(name string) bool {
 }
 
 // OnlyHeadline returns the service or system for an output that can show only one: the only one that programs expect
-// (see summary.Watched), or else the only one in the headline. subject names the output in the error message, as in
+// (see judge.Watched), or else the only one in the headline. subject names the output in the error message, as in
 // "The blocks view".
 func OnlyHeadline(sys *model.System, selected []string, subject string) (string, error) {
-	names := summary.Watched(sys, selected)
+	names := judge.Watched(sys, selected)
 	if len(names) != 1 {
-		names = summary.ChooseAsCompiled(sys, selected)
+		names = judge.ChooseAsCompiled(sys, selected)
 	}
 	if len(names) != 1 {
-		names = summary.Choose(sys, selected)
+		names = judge.Choose(sys, selected)
 	}
 	if len(names) == 0 {
 		return "", failure.Invalid("Add a `service` to the model.",

@@ -11,6 +11,7 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/model/modeltest"
@@ -60,7 +61,7 @@ func evaluateWith(t *testing.T, a *Analyzer, x *model.Explanation, fix model.Imp
 }
 
 // downtimeFrom returns the seconds per year that the causes in the row c have in r, with any of their replicas.
-func downtimeFrom(r *model.Result, c summary.Cause) (seconds float64) {
+func downtimeFrom(r *model.Result, c judge.Cause) (seconds float64) {
 	for _, cost := range r.Budget {
 		isInRow := func(e model.Cost) bool {
 			return e.Cause == cost.Cause && model.Unindexed(e.Name) == model.Unindexed(cost.Name)
@@ -100,7 +101,7 @@ func TestLargeCausesGetFixes(t *testing.T) {
 			}
 		}
 		unfixed := summary.UnfixedCauses(a.System, x, listed, false)
-		rows, _ := summary.Causes(x.Budget, false)
+		rows, _ := judge.Causes(x.Budget, false)
 		for _, c := range rows {
 			shrinks := func(r *model.Result) bool { return downtimeFrom(r, c) < 0.95*downtimeFrom(&x.Result, c) }
 			hasReason := func(u summary.Unfixed) bool { return u.Label() == c.Label() && u.Reason != "" }

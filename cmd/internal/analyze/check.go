@@ -9,8 +9,8 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
 )
@@ -137,7 +137,7 @@ func (a *Analyzer) decide(ctx context.Context, requirements []*model.Requirement
 // isAboutLife reports whether q is judged by the life of a service that ends up down for good. Only verdicts can then
 // rate a fix, because each fix seems to be enough in the steady state.
 func (a *Analyzer) isAboutLife(ctx context.Context, q *model.Requirement) bool {
-	return summary.HasUnrepaired(a.System) && a.engines().IsAboutLife(ctx, a.System, q, a.knownResults())
+	return judge.HasUnrepaired(a.System) && a.engines().IsAboutLife(ctx, a.System, q, a.knownResults())
 }
 
 // withinTime returns a context that ends after limit, unless limit is 0 or ctx ends earlier. timeout is the limit that

@@ -25,7 +25,7 @@ func (a *Analyzer) describeEdits(rater *answer.Rater, x *model.Explanation) {
 		}
 	}
 	for i := range x.Improvements {
-		if fix := &x.Improvements[i]; !(math.Abs(summary.SavedShare(x, *fix)) < summary.LeastSaving) {
+		if fix := &x.Improvements[i]; !(math.Abs(judge.SavedShare(x, *fix)) < judge.LeastSaving) {
 			a.describeFix(rater, fix, fix.Edits)
 		}
 	}
@@ -116,7 +116,7 @@ func isOwnFallback(rater *answer.Rater, fix model.Improvement) bool {
 func widenToCopies(sys *model.System, fix *model.Improvement) {
 	name := fix.Subject.Name
 	isCopy := model.Unindexed(name) != name && model.Array(name) == name
-	if !fix.Change.Adds() || !isCopy || !summary.IsComponent(sys, name) || sys.ProtectionOf(name) != nil {
+	if !fix.Change.Adds() || !isCopy || !judge.IsComponent(sys, name) || sys.ProtectionOf(name) != nil {
 		return
 	}
 	fix.Subject.Name = model.Unindexed(name)

@@ -56,8 +56,8 @@ type Explained struct {
 	Helpers      []string           // the services that are not explained, such as those that are only dependencies
 	Wanted       int                // the number of targets that should have an explanation
 
-	Focused map[string]*summary.Focused // by service, for those whose causes and fixes are not about the downtime
-	Lead    string                      // the service that leads, if Focused is not empty
+	Focused map[string]*judge.Focused // by service, for those whose causes and fixes are not about the downtime
+	Lead    string                    // the service that leads, if Focused is not empty
 
 	// The remaining fields are set only if there is a summary.
 	Chosen        []string // the headline services, which the summary is about
@@ -133,7 +133,7 @@ func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained,
 			chosen = a.Headline()
 		}
 		_, helpers = partition(slices.Concat(names, helpers), chosen)
-		helpers = slices.DeleteFunc(helpers, func(name string) bool { return summary.IsComponent(a.System, name) })
+		helpers = slices.DeleteFunc(helpers, func(name string) bool { return judge.IsComponent(a.System, name) })
 		names = chosen
 	case opts.Targets != nil:
 		names = opts.Targets
@@ -164,7 +164,7 @@ func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained,
 		Notes:        slices.Clone(found.Notes),
 		Helpers:      helpers,
 		Wanted:       len(names),
-		Focused:      map[string]*summary.Focused{},
+		Focused:      map[string]*judge.Focused{},
 	}
 	if len(focused) > 0 {
 		story, _ := a.Story(ctx) // The focuses have come from it.
@@ -198,7 +198,7 @@ func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained,
 // story names. Only the advised targets get distributions, and fixes unless they have another loss.
 func (a *Analyzer) explanationsWithFocus(
 	ctx context.Context, names []string, opts ExplainOptions, d details,
-) (found *answer.Explanations, focused map[string]*summary.Focused, err error) {
+) (found *answer.Explanations, focused map[string]*judge.Focused, err error) {
 	if !opts.DowntimeFixes {
 		if focused, err = a.focusedAll(ctx, names); err != nil {
 			return nil, nil, err
@@ -271,7 +271,7 @@ func (a *Analyzer) Overview(ctx context.Context, names []string) (list []model.E
 
 // Fixes returns an explanation of the loss that the story names for one service or system. It has rated fixes, but no
 // cut sets of several failures. It is nil if there is none.
-func (a *Analyzer) Fixes(ctx context.Context, name string) (*summary.Focused, error) {
+func (a *Analyzer) Fixes(ctx context.Context, name string) (*judge.Focused, error) {
 	x, err := a.Focused(ctx, name)
 	if err != nil {
 		return nil, err
@@ -287,13 +287,13 @@ func (a *Analyzer) Fixes(ctx context.Context, name string) (*summary.Focused, er
 	if err != nil || found.List == nil {
 		return nil, err
 	}
-	return &summary.Focused{Explanation: found.List[0]}, nil
+	return &judge.Focused{Explanation: found.List[0]}, nil
 }
 
 // BestFixes returns up to limit fixes of x that can be made together, and the availability with all of them, or the
 // measure of the focus of x. The value is nil if it is unknown.
 func (a *Analyzer) BestFixes(
-	ctx context.Context, x *summary.Focused, limit int,
+	ctx context.Context, x *judge.Focused, limit int,
 ) ([]model.Improvement, *model.Value, error) {
 	fixes := improve.Best(&x.Explanation, limit)
 	rater := a.rater(a.Editable(ctx))
@@ -356,7 +356,7 @@ func (a *Analyzer) ExplainedTargets() (names, helpers []string) {
 		return a.Targets, nil
 	}
 	sys := a.System
-	candidates := summary.Recorded(sys, nil)
+	candidates := judge.Recorded(sys, nil)
 	headline := a.Expected()
 	needed := sys.Needed() // by node: whether anything depends on it
 	for i, t := range sys.Targets {
@@ -390,7 +390,7 @@ const (
 	otherSystem
 	otherService
 	mereDependency // a service without a requirement that something else depends on
-	unrecorded     // see summary.Recorded
+	unrecorded     // see judge.Recorded
 )
 
 // explanationRanks returns the rank of each target in the output, by name. Targets with a requirement come first, and
@@ -398,7 +398,7 @@ const (
 func (a *Analyzer) explanationRanks() map[string]int {
 	sys := a.System
 	needed := sys.Needed()
-	recorded := slices.Concat(a.Recorded(), summary.Watched(sys, a.Targets))
+	recorded := slices.Concat(a.Recorded(), judge.Watched(sys, a.Targets))
 	ranks := map[string]int{}
 	for i, t := range sys.Targets {
 		isService := t.Kind == model.ServiceTarget
@@ -442,7 +442,7 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 		names = append(names, x.Target.Name)
 		// A simulation that has found the time to failure may still leave the measures of a mission too imprecise.
 		hasTimes := judge.IsSimulated(&x.Result) && answer.IsFinal(&x.Result, model.MTTF)
-		if !hasTimes || summary.HasMission(a.System) || a.Timed() {
+		if !hasTimes || judge.HasMission(a.System) || a.Timed() {
 			summarized = append(summarized, &x.Result)
 		}
 	}
@@ -493,7 +493,7 @@ func (a *Analyzer) addTimes(
 ) (final bool, simulation *answer.Simulation, err error) {
 	q := Question{At: a.At, Measures: []model.Measure{model.MTTF, model.MTTDL, model.DataLoss, model.Durability}}
 	// Measures over a period matter if the system never reaches a steady state, or if the user has named a period.
-	if summary.HasUnrepaired(a.System) || summary.HasMission(a.System) || a.Timed() {
+	if judge.HasUnrepaired(a.System) || judge.HasMission(a.System) || a.Timed() {
 		q.Measures = append(q.Measures, model.Reliability, model.IntervalAvailability)
 	}
 	for _, r := range results {

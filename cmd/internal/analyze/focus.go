@@ -13,18 +13,18 @@ import (
 // This file explains the loss that the story names, if that is not the downtime.
 
 // A Loss explains the outages, the MTTF or the reliability of a service.
-type Loss = summary.Focused
+type Loss = judge.Focused
 
 // A focusKey identifies a remembered explanation of a loss.
 type focusKey struct {
 	target string
-	focus  summary.Focus
+	focus  judge.Focus
 }
 
 // Focused returns the causes of the loss that the story names for a service. It returns nil if that is the downtime,
 // or if a limit leaves the story unknown.
-func (a *Analyzer) Focused(ctx context.Context, name string) (*summary.Focused, error) {
-	if a.FaultTree || !summary.MayHaveFocus(a.System) {
+func (a *Analyzer) Focused(ctx context.Context, name string) (*judge.Focused, error) {
+	if a.FaultTree || !judge.MayHaveFocus(a.System) {
 		return nil, nil
 	}
 	found, err := a.Results(ctx, Question{Targets: []string{name}, LongRun: true})
@@ -43,7 +43,7 @@ func (a *Analyzer) Focused(ctx context.Context, name string) (*summary.Focused, 
 
 // FocusedOn is like Focused for the loss that m measures, whatever the story names. If a requirement of the service
 // limits m, that says which period and which outages count.
-func (a *Analyzer) FocusedOn(ctx context.Context, name string, m model.Measure) (*summary.Focused, error) {
+func (a *Analyzer) FocusedOn(ctx context.Context, name string, m model.Measure) (*judge.Focused, error) {
 	found, err := a.Results(ctx, Question{Targets: []string{name}, LongRun: true})
 	if err != nil {
 		return nil, err
@@ -53,16 +53,16 @@ func (a *Analyzer) FocusedOn(ctx context.Context, name string, m model.Measure) 
 		return nil, err
 	}
 	for _, v := range story.About(name).Verdicts {
-		if f := summary.FocusOn(v.Requirement); f.Measure == m {
+		if f := judge.FocusOn(v.Requirement); f.Measure == m {
 			return a.explainLoss(ctx, found.Results[0], f, &v), nil
 		}
 	}
-	return a.explainLoss(ctx, found.Results[0], summary.Focus{Measure: m}, nil), nil
+	return a.explainLoss(ctx, found.Results[0], judge.Focus{Measure: m}, nil), nil
 }
 
 // focusedIn is Focused for the service of r, which must have its long-run averages. Unless the method is Auto, it
 // calculates no further values, and simulates nothing.
-func (a *Analyzer) focusedIn(ctx context.Context, story summary.Story, r model.Result, method Method) *summary.Focused {
+func (a *Analyzer) focusedIn(ctx context.Context, story summary.Story, r model.Result, method Method) *judge.Focused {
 	f, verdict := story.FocusOf(r)
 	if !f.IsSet() {
 		return nil
@@ -73,10 +73,10 @@ func (a *Analyzer) focusedIn(ctx context.Context, story summary.Story, r model.R
 	if verdict != nil {
 		r = resultBehind(story, r, verdict)
 	}
-	x := summary.NewFocused(r, f)
+	x := judge.NewFocused(r, f)
 	a.engines().DivideOutages(ctx, a.System, x, false /* may simulate */)
 	if method == Exact && x.IsRough() {
-		return summary.NewFocused(r, f)
+		return judge.NewFocused(r, f)
 	}
 	return x
 }
@@ -101,7 +101,7 @@ func resultBehind(story summary.Story, r model.Result, v *model.Verdict) model.R
 
 // explainLoss returns the causes of the loss f of the service of r, and remembers them. verdict is that on the
 // requirement which limits the loss, or nil for the reliability over the mission.
-func (a *Analyzer) explainLoss(ctx context.Context, r model.Result, f summary.Focus, verdict *model.Verdict) *summary.Focused {
+func (a *Analyzer) explainLoss(ctx context.Context, r model.Result, f judge.Focus, verdict *model.Verdict) *judge.Focused {
 	if verdict != nil {
 		r = resultBehind(a.storyOf(a.mergedResults(), nil), r, verdict)
 	}
@@ -112,11 +112,11 @@ func (a *Analyzer) explainLoss(ctx context.Context, r model.Result, f summary.Fo
 	if _, known := r.Find(f.Measure); !known {
 		a.addMeasure(ctx, &r, f)
 	}
-	x := summary.NewFocused(r, f)
+	x := judge.NewFocused(r, f)
 	a.engines().DivideOutages(ctx, a.System, x, true /* may simulate */)
 	if ctx.Err() == nil {
 		if a.memory.focused == nil {
-			a.memory.focused = map[focusKey]*summary.Focused{}
+			a.memory.focused = map[focusKey]*judge.Focused{}
 		}
 		a.memory.focused[key] = new(*x)
 	}
@@ -124,7 +124,7 @@ func (a *Analyzer) explainLoss(ctx context.Context, r model.Result, f summary.Fo
 }
 
 // addMeasure adds the measure of f to r. After an error, it stays unknown.
-func (a *Analyzer) addMeasure(ctx context.Context, r *model.Result, f summary.Focus) {
+func (a *Analyzer) addMeasure(ctx context.Context, r *model.Result, f judge.Focus) {
 	if f.At == 0 && f.IsFirstOutage() {
 		_, _ = a.AddTimes(ctx, r) // as in a summary
 		return
@@ -137,7 +137,7 @@ func (a *Analyzer) addMeasure(ctx context.Context, r *model.Result, f summary.Fo
 }
 
 // WithFixes returns x with its fixes, and with the structure that the explanation of the downtime shows.
-func (a *Analyzer) WithFixes(ctx context.Context, x *summary.Focused, downtime *model.Explanation) *summary.Focused {
+func (a *Analyzer) WithFixes(ctx context.Context, x *judge.Focused, downtime *model.Explanation) *judge.Focused {
 	x = x.Beside(downtime)
 	text := a.Editable(ctx)
 	if text == nil {
@@ -161,8 +161,8 @@ func (a *Analyzer) WithFixes(ctx context.Context, x *summary.Focused, downtime *
 const instantFailover = ""
 
 // focusedAll returns the result of Focused for those of the named services that have one.
-func (a *Analyzer) focusedAll(ctx context.Context, names []string) (map[string]*summary.Focused, error) {
-	all := map[string]*summary.Focused{}
+func (a *Analyzer) focusedAll(ctx context.Context, names []string) (map[string]*judge.Focused, error) {
+	all := map[string]*judge.Focused{}
 	for _, name := range names {
 		x, err := a.Focused(ctx, name)
 		if err != nil && ctx.Err() == nil {
@@ -177,9 +177,9 @@ func (a *Analyzer) focusedAll(ctx context.Context, names []string) (map[string]*
 
 // summarizedFocuses returns the causes that a summary shows in place of those of the downtime, by service.
 func summarizedFocuses(
-	s summary.Subjects, results []model.Result, focusedIn func(model.Result) *summary.Focused,
-) map[string]*summary.Focused {
-	all := map[string]*summary.Focused{}
+	s summary.Subjects, results []model.Result, focusedIn func(model.Result) *judge.Focused,
+) map[string]*judge.Focused {
+	all := map[string]*judge.Focused{}
 	for _, name := range s.WithCauses() {
 		if r := judge.ResultOf(results, name); r != nil {
 			if x := focusedIn(*r); x != nil {
@@ -193,12 +193,12 @@ func summarizedFocuses(
 // simulatedFocuses is summarizedFocuses for results that come from a simulation alone, as their causes then do.
 func (a *Analyzer) simulatedFocuses(
 	ctx context.Context, s summary.Subjects, results []model.Result, verdicts []model.Verdict, seed uint64,
-) map[string]*summary.Focused {
-	if a.FaultTree || !summary.MayHaveFocus(a.System) {
+) map[string]*judge.Focused {
+	if a.FaultTree || !judge.MayHaveFocus(a.System) {
 		return nil
 	}
 	story := a.storyOf(results, verdicts)
-	return summarizedFocuses(s, results, func(r model.Result) *summary.Focused {
+	return summarizedFocuses(s, results, func(r model.Result) *judge.Focused {
 		f, verdict := story.FocusOf(r)
 		if !f.IsSet() {
 			return nil
@@ -206,7 +206,7 @@ func (a *Analyzer) simulatedFocuses(
 		if verdict != nil {
 			r = resultBehind(story, r, verdict)
 		}
-		x := summary.NewFocused(r, f)
+		x := judge.NewFocused(r, f)
 		answer.Engines{Seed: seed}.DivideOutages(answer.WithoutSolver(ctx), a.System, x, true /* may simulate */)
 		if x.Budget == nil { // The solver may well find the causes, so they are not unknown.
 			return nil

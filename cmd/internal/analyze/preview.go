@@ -17,7 +17,7 @@ func (a *Analyzer) Preview(ctx context.Context) string {
 	var ignored error // The main calculation reports any fault.
 	defer model.Catch(&ignored)
 	names := a.Headline()
-	if names == nil || a.FaultTree || summary.HasUnrepaired(a.System) {
+	if names == nil || a.FaultTree || judge.HasUnrepaired(a.System) {
 		return ""
 	}
 	names = slices.Concat(names, summary.Contenders(a.System, a.Targets))

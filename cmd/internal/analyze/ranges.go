@@ -10,7 +10,6 @@ import (
 	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -155,7 +154,7 @@ func (a *Analyzer) mainResults(results []model.Result) []model.Result {
 			continue
 		}
 		t := a.System.Targets[q.Target]
-		names = append(names, t.Name, summary.ViewOf(a.System, t))
+		names = append(names, t.Name, judge.ViewOf(a.System, t))
 	}
 	return slices.DeleteFunc(slices.Clone(results), func(r model.Result) bool { return !slices.Contains(names, r.Target.Name) })
 }

@@ -8,8 +8,8 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/uncertainty"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -17,7 +17,7 @@ import (
 // terms of it. If quantity.NeedsComplement, the Range and the Sensitivity are those of the complement.
 // Its Note is "" unless the Range is sampled.
 // It is nil unless the solver has a precise value for every sample, in half of the remaining time.
-func (a *Analyzer) FocusRanges(whole context.Context, x *summary.Focused) (*model.Result, error) {
+func (a *Analyzer) FocusRanges(whole context.Context, x *judge.Focused) (*model.Result, error) {
 	ctx, cancel := answer.HalfTime(whole)
 	defer cancel()
 	v, known := x.Measured()
@@ -70,7 +70,7 @@ func (a *Analyzer) FocusRanges(whole context.Context, x *summary.Focused) (*mode
 func (a *Analyzer) HasUncertainLimit(ctx context.Context, service string, m model.Measure) bool {
 	limits := func(sys *model.System) (numbers []float64) {
 		for _, q := range sys.Requirements {
-			if sys.Targets[q.Target].Name == service && (q.Measure == m || m == model.Unavailability && summary.IsSLO(sys, &q)) {
+			if sys.Targets[q.Target].Name == service && (q.Measure == m || m == model.Unavailability && judge.IsSLO(sys, &q)) {
 				numbers = append(numbers, q.Bound.P, q.Bound.Q, q.Window)
 				if m.TakesTime() {
 					numbers = append(numbers, cmp.Or(q.At, sys.Mission))

@@ -7,7 +7,6 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -18,7 +17,7 @@ type outputs struct {
 	results      []model.Result
 	explanations []model.Explanation
 	verdicts     []model.Verdict
-	risks        []summary.Risk
+	risks        []judge.Risk
 	curves       []Curve
 	plan         *model.Plan
 

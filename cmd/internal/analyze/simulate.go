@@ -61,11 +61,11 @@ type Simulated struct {
 	Subjects   summary.Subjects
 	Notes      []model.Diagnostic
 	Simulation *Simulation
-	Methods    []string                    // how the steady state was simulated
-	Risks      []summary.Risk              // of the availability SLOs, if windows were requested
-	Focused    map[string]*summary.Focused // see Evaluation
-	Verdicts   []model.Verdict             // from the confidence intervals in Results, where these apply
-	Converged  bool                        // false if a limit on runs or time ended it before the requested precision was reached
+	Methods    []string                  // how the steady state was simulated
+	Risks      []judge.Risk              // of the availability SLOs, if windows were requested
+	Focused    map[string]*judge.Focused // see Evaluation
+	Verdicts   []model.Verdict           // from the confidence intervals in Results, where these apply
+	Converged  bool                      // false if a limit on runs or time ended it before the requested precision was reached
 }
 
 // Simulate estimates the results by simulation alone.
@@ -122,13 +122,13 @@ func (a *Analyzer) newSimulated(
 	simulation.Seed = opts.Seed // DescribeSimulation used the Analyzer's seed, which may differ
 	// The field Simulation already reports an interruption or a timeout, so Converged does not report it again.
 	converged := found.Converged || found.Partial
-	var risks []summary.Risk
+	var risks []judge.Risk
 	if opts.Windows != nil && !found.Partial {
 		risks = a.thoroughRisks(ctx, opts.Seed)
 	}
 	subjects, _ := a.Subjects(ctx, found.Results) // An interruption must not lose the results.
 	verdicts := a.judgeAverages(ctx, unqualified)
-	var focused map[string]*summary.Focused
+	var focused map[string]*judge.Focused
 	if !found.Partial {
 		focused = a.simulatedFocuses(ctx, subjects, found.Results, verdicts, opts.Seed)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -41,7 +42,7 @@ func (a *Analyzer) StartsSteady(service string, length float64) bool {
 		return false
 	}
 	i := slices.IndexFunc(a.System.Targets, func(t model.Target) bool { return t.Name == service })
-	return len(summary.FactsOf(a.System, a.System.Targets[i]).Unrepaired) == 0
+	return len(judge.FactsOf(a.System, a.System.Targets[i]).Unrepaired) == 0
 }
 
 // TypicalRun simulates a service opts.Runs times, or as often as it can afford if that is 0. It returns the timeline of
@@ -122,7 +123,7 @@ func monthlyBudget(sys *model.System, target string) float64 {
 		case !isSLO || sys.Targets[q.Target].Name != target:
 		case q.Confidence.P == 0:
 			ofAverage = min(share, cmp.Or(ofAverage, share))
-		case q.Window == summary.UsualWindow:
+		case q.Window == judge.UsualWindow:
 			ofWindows = min(share, cmp.Or(ofWindows, share))
 		}
 	}
@@ -134,7 +135,7 @@ func monthlyBudget(sys *model.System, target string) float64 {
 func (a *Analyzer) asInSLO(ctx context.Context, service string) (string, error) {
 	targetOf := func(q *model.Requirement) string {
 		t := a.System.Targets[q.Target]
-		if summary.IsSLO(a.System, q) && (t.Name == service || t.Over > 0 && summary.ViewOf(a.System, t) == service) {
+		if judge.IsSLO(a.System, q) && (t.Name == service || t.Over > 0 && judge.ViewOf(a.System, t) == service) {
 			return t.Name
 		}
 		return ""
@@ -177,7 +178,7 @@ func (a *Analyzer) TypicalYear(ctx context.Context, service string, runs int) (*
 	// and a shorter run with the same seed is the beginning of the longer one.
 	if c.lacksErrors(sum.Downtime) {
 		for month := range summary.YearMonths {
-			median.opts.At = float64(month+1) * summary.UsualWindow
+			median.opts.At = float64(month+1) * judge.UsualWindow
 			beginning, err := montecarlo.Tell(ctx, a.System, median.opts)
 			if err != nil {
 				return nil, err

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -56,7 +57,7 @@ func newCalendar(t model.Target, happenings []model.Happening, age float64) *cal
 	for _, h := range happenings {
 		for _, e := range h.Effects {
 			c.advance(h.Time)
-			c.setFailing(e.Failing, model.Event{Name: summary.GroupName(h.Name, h.Kind), Cause: h.Kind})
+			c.setFailing(e.Failing, model.Event{Name: judge.GroupName(h.Name, h.Kind), Cause: h.Kind})
 		}
 	}
 	c.advance(summary.YearLength)
@@ -108,7 +109,7 @@ func (c *calendar) setFailing(share float64, subject model.Event) {
 
 // advance counts the time up to end, in steps within which neither the day nor the weight of a request changes.
 func (c *calendar) advance(end float64) {
-	const dayLength = summary.UsualWindow / summary.MonthDays
+	const dayLength = judge.UsualWindow / summary.MonthDays
 	for c.now < end {
 		day := int(c.now / dayLength)
 		until := min(end, float64(day+1)*dayLength)

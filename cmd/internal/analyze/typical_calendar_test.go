@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
@@ -30,16 +31,16 @@ func TestCalendarIsComplete(t *testing.T) {
 		if sys == nil { // it uses other files
 			continue
 		}
-		for _, name := range summary.Choose(sys, nil) {
+		for _, name := range judge.Choose(sys, nil) {
 			opts := montecarlo.Options{At: summary.YearLength, Targets: []string{name}}
-			opts.StartsSteady = !summary.HasUnrepaired(sys)
+			opts.StartsSteady = !judge.HasUnrepaired(sys)
 			story, err := montecarlo.Tell(t.Context(), sys, opts)
 			if err != nil {
 				t.Errorf("%s, %s: %v", file, name, err)
 				continue
 			}
 			sum := story.Sums[0]
-			facts := summary.FactsOf(sys, sum.Target)
+			facts := judge.FactsOf(sys, sum.Target)
 			if facts.NoRepairTime != nil {
 				continue
 			}

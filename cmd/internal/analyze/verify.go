@@ -128,7 +128,7 @@ func (a *Analyzer) refineLead(
 	if answer.IsAboutPeriod(a.System, a.At) {
 		headline = append(headline, model.Reliability)
 	}
-	isLimit := func(q model.Requirement) bool { return summary.FocusOn(&q).Measure == model.Outages }
+	isLimit := func(q model.Requirement) bool { return judge.FocusOn(&q).Measure == model.Outages }
 	if slices.ContainsFunc(a.System.Requirements, isLimit) {
 		headline = append(headline, model.Outages)
 	}

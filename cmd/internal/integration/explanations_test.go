@@ -13,6 +13,7 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/graph"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/words/summary"
@@ -166,7 +167,7 @@ func TestExplanationsOfRandomDesigns(t *testing.T) {
 			limits := analyze.NewLimits() // the variants of the design share its cache of Markov chains
 			before := siteDowntime(t, limits, text)
 
-			rows, _ := summary.Causes(x.Budget, false /* limit the rows */)
+			rows, _ := judge.Causes(x.Budget, false /* limit the rows */)
 			top := rows[0]
 			if top.Subject() == "region" {
 				t.Errorf("the top cause is %s, and not a failure inside the standby", top.Label())

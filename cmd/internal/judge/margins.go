@@ -63,3 +63,6 @@ func MayBeMetAlready(p *model.Plan) bool {
 	}
 	return p.Windows == nil && p.Before.Bounds().Low <= p.Allowed
 }
+
+// AtRisk is the status that a chart gives to a met requirement which the ranges of the params allow to be missed.
+const AtRisk model.Status = "at risk"

@@ -1,6 +1,9 @@
 // Package judge decides what results mean: whether a value can be trusted ([Doubts]), whether it has changed
 // ([Compare]), whether a fix is enough ([DoubtOfFix]), and how two versions of a model differ ([Changes]).
 //
+// It also holds the policy that the analysis and the outputs share: the headline services ([Choose]), the loss to
+// explain ([Focus]), the rows of causes ([Causes]), the fixes worth listing ([Helps]), and plans ([WholePlan]).
+//
 // It runs no engine and prints nothing, so a table can test each rule.
 package judge
 
@@ -169,6 +172,9 @@ func ResultOf(results []model.Result, name string) *model.Result {
 	}
 	return nil
 }
+
+// SimulatedCode is the code of the note that results were simulated because the solver has none.
+const SimulatedCode = "N226"
 
 // IsSimulated reports whether the downtime of r comes from a simulation. r may be nil.
 func IsSimulated(r *model.Result) bool {

@@ -39,7 +39,7 @@ system s = any of part x 2`), dsl.Options{})
 	}
 	found := explain(t.Context(), t, limitedTo(1, 0), sys, ExplainQuestion{Distributions: true})
 	explained, notes := found.List, found.Notes
-	if found.Simulation == nil || len(explained) != 1 || len(notes) != 1 || notes[0].Code != Simulated {
+	if found.Simulation == nil || len(explained) != 1 || len(notes) != 1 || notes[0].Code != judge.SimulatedCode {
 		t.Fatalf("%+v, %v", explained, notes)
 	}
 	const a = 10. / 1000

@@ -8,7 +8,7 @@ import (
 	"math"
 	"slices"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/model/dist"
 )
@@ -47,7 +47,7 @@ func forFailovers(ctx context.Context, sys *model.System, names []string) *model
 // no long-run average of the named targets by more than the given share. It returns sys itself if there is no such kind.
 func withoutHarmlessFailures(ctx context.Context, sys *model.System, names []string, share float64) *model.System {
 	kind := busiestKind(sys)
-	if kind == "" || summary.HasUnrepaired(sys) { // The steady state then says nothing about a mission.
+	if kind == "" || judge.HasUnrepaired(sys) { // The steady state then says nothing about a mission.
 		return sys
 	}
 	before := solveWithMembers(ctx, sys, names)

@@ -7,7 +7,6 @@ import (
 	"nines/cmd/internal/analyze/latency"
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/montecarlo"
 )
@@ -137,7 +136,7 @@ func (d *decider) causeOfLateRequests(ctx context.Context, c *latency.Calculatio
 		q := Question{Targets: []string{c.System.Targets[0].Name}, Measures: []model.Measure{}, LongRun: true, Causes: true}
 		failures, err := d.engines.For(recoveryCause).Evaluate(ctx, d.sys, q)
 		if err == nil && len(failures.Results[0].Budget) > 0 {
-			causes, _ := summary.Causes(failures.Results[0].Budget, true)
+			causes, _ := judge.Causes(failures.Results[0].Budget, true)
 			return "failed requests, above all because of " + causes[0].Label()
 		}
 	}

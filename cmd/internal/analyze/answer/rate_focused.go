@@ -4,7 +4,7 @@ import (
 	"context"
 	"math"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -12,16 +12,16 @@ import (
 
 // Focused returns a rater whose ratings have the loss that x explains in place of the unavailability. It rates only
 // the target of x, and starts from the value and the causes in x.
-func (r *Rater) Focused(x *summary.Focused) *Rater {
+func (r *Rater) Focused(x *judge.Focused) *Rater {
 	focused := *r
 	focused.focused = x
 	return &focused
 }
 
 // Focus returns the loss by which r rates changes.
-func (r *Rater) Focus() summary.Focus {
+func (r *Rater) Focus() judge.Focus {
 	if r.focused == nil {
-		return summary.Focus{}
+		return judge.Focus{}
 	}
 	return r.focused.Focus
 }
@@ -83,7 +83,7 @@ func (r *Rater) CausesAfter(ctx context.Context, edits []model.Edit) []model.Cos
 		if err != nil {
 			return nil
 		}
-		x = summary.NewFocused(found.Results[0], x.Focus)
+		x = judge.NewFocused(found.Results[0], x.Focus)
 		r.Engines.findTriggers(ctx, changed, x, true /* may simulate */)
 	}
 	var causes []model.Cost
@@ -99,7 +99,7 @@ func (r *Rater) CausesAfter(ctx context.Context, edits []model.Edit) []model.Cos
 //
 // A spare that has failed starts no outage, and may still be the thing to fix. So the shares of the causes choose only
 // among the fixes that must be simulated.
-func (r *Rater) AddFixes(ctx context.Context, x *summary.Focused) {
+func (r *Rater) AddFixes(ctx context.Context, x *judge.Focused) {
 	if !(x.Down > 0) {
 		return
 	}

@@ -6,23 +6,23 @@ import (
 	"math"
 	"slices"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/montecarlo"
 )
 
 // SLOs returns a risk without values for each availability SLO of the targets, or of all targets if there are none.
 // Requirements with the same target, error budget and window share a risk.
-func SLOs(sys *model.System, targets []string) []summary.Risk {
-	var risks []summary.Risk
+func SLOs(sys *model.System, targets []string) []judge.Risk {
+	var risks []judge.Risk
 	for _, q := range Requirements(sys, targets) {
 		t := sys.Targets[q.Target]
 		allowed, isSLO := q.ErrorBudget(&t)
 		if !isSLO {
 			continue
 		}
-		risk := summary.Risk{Target: t, Allowed: allowed, Window: cmp.Or(q.Window, summary.UsualWindow)}
-		i := slices.IndexFunc(risks, func(other summary.Risk) bool { return other.Name() == risk.Name() })
+		risk := judge.Risk{Target: t, Allowed: allowed, Window: cmp.Or(q.Window, judge.UsualWindow)}
+		i := slices.IndexFunc(risks, func(other judge.Risk) bool { return other.Name() == risk.Name() })
 		if i < 0 {
 			i = len(risks)
 			risks = append(risks, risk)
@@ -34,37 +34,37 @@ func SLOs(sys *model.System, targets []string) []summary.Risk {
 
 // SimulateRisks fills in the values of risks from one short simulation, or the obstacles that leave them without any.
 // No verdict has to rely on the values, so a failure of the simulation is only an obstacle.
-func (e Engines) SimulateRisks(ctx context.Context, sys *model.System, risks []summary.Risk) {
-	var open []*summary.Risk
+func (e Engines) SimulateRisks(ctx context.Context, sys *model.System, risks []judge.Risk) {
+	var open []*judge.Risk
 	for i := range risks {
 		r := &risks[i]
-		switch facts := summary.FactsOf(sys, r.Target); {
+		switch facts := judge.FactsOf(sys, r.Target); {
 		case len(facts.NoRepairTime) > 0:
-			r.Obstacle = summary.NoRepairTime
+			r.Obstacle = judge.NoRepairTime
 			r.Subjects = facts.NoRepairTime
 		case len(facts.Unrepaired) > 0:
-			r.Obstacle = summary.NeverRepaired
+			r.Obstacle = judge.NeverRepaired
 			r.Subjects = facts.Unrepaired
 		default:
 			open = append(open, r)
 		}
 	}
-	e.For(sloWindows).burnBudgets(ctx, sys, open, summary.TooFewWindows)
+	e.For(sloWindows).burnBudgets(ctx, sys, open, judge.TooFewWindows)
 }
 
 // RetryRisks gives a much longer simulation to the risks for which SimulateRisks had too few windows.
-func (e Engines) RetryRisks(ctx context.Context, sys *model.System, risks []summary.Risk) {
-	var open []*summary.Risk
+func (e Engines) RetryRisks(ctx context.Context, sys *model.System, risks []judge.Risk) {
+	var open []*judge.Risk
 	for i := range risks {
-		if risks[i].Obstacle == summary.TooFewWindows {
+		if risks[i].Obstacle == judge.TooFewWindows {
 			open = append(open, &risks[i])
 		}
 	}
-	e.For(sloRetrial).burnBudgets(ctx, sys, open, summary.NotSimulated)
+	e.For(sloRetrial).burnBudgets(ctx, sys, open, judge.NotSimulated)
 }
 
 // burnBudgets simulates risks within the limits of e. A risk with too few windows gets the obstacle tooFew.
-func (e Engines) burnBudgets(ctx context.Context, sys *model.System, risks []*summary.Risk, tooFew summary.Obstacle) {
+func (e Engines) burnBudgets(ctx context.Context, sys *model.System, risks []*judge.Risk, tooFew judge.Obstacle) {
 	if risks == nil {
 		return
 	}
@@ -83,7 +83,7 @@ func (e Engines) burnBudgets(ctx context.Context, sys *model.System, risks []*su
 	for i, r := range risks {
 		switch {
 		case err != nil:
-			r.Obstacle = summary.NotSimulated
+			r.Obstacle = judge.NotSimulated
 		case values[i] == nil:
 			r.Obstacle = tooFew
 		default:
@@ -135,7 +135,7 @@ func (e Engines) PlanWindowMiss(ctx context.Context, sys *model.System, plan *mo
 	if i < 0 || plan.Allowed <= 0 || plan.Allowed >= 1 {
 		return nil
 	}
-	risks := []summary.Risk{{Target: sys.Targets[i], Allowed: plan.Allowed, Window: summary.UsualWindow}}
+	risks := []judge.Risk{{Target: sys.Targets[i], Allowed: plan.Allowed, Window: judge.UsualWindow}}
 	for _, slo := range SLOs(sys, []string{plan.Target.Name}) {
 		if slo.Target.Name == plan.Target.Name && math.Abs(slo.Allowed/plan.Allowed-1) < 1e-6 {
 			risks[0].Window = slo.Window

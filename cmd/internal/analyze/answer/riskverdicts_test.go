@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -18,7 +18,7 @@ func TestVerdictsFromRisks(t *testing.T) {
 		sys := load(t, slo+share)
 		risks := SLOs(sys, nil)
 		Engines{Seed: DefaultSeed}.SimulateRisks(t.Context(), sys, risks)
-		quick := decideOne(t, sys, DecideOptions{Effort: Quick, Risks: func() []summary.Risk { return risks }})
+		quick := decideOne(t, sys, DecideOptions{Effort: Quick, Risks: func() []judge.Risk { return risks }})
 		if quick.Status != want {
 			t.Fatalf("with %s: got %s, want %s", share, quick.Status, want)
 		}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -14,9 +14,9 @@ const maxRatedScenarios = 6
 // addBestScenario sets l.Scenario. Its author has already thought of that change, so it matters only if it beats the
 // first fix.
 func (l *FixList) addBestScenario(ctx context.Context) {
-	best := summary.LeastSaving * l.Down * l.Target.Year()
+	best := judge.LeastSaving * l.Down * l.Target.Year()
 	if helpful := helpfulFixes(l.Explanation); helpful != nil {
-		best += max(slices.MinFunc(helpful, summary.CompareFixes).Saved, 0)
+		best += max(slices.MinFunc(helpful, judge.CompareFixes).Saved, 0)
 	}
 	scenarios := l.rater.Text.Scenarios()
 	for _, s := range scenarios[:min(len(scenarios), maxRatedScenarios)] {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -23,7 +24,7 @@ func Independence(sys *model.System, results []model.Result) []model.Diagnostic 
 			continue
 		}
 		// Skip views of another target, such as the reads of a store, unless there is no other result.
-		if len(results) > 1 && summary.ViewOf(sys, r.Target) != "" {
+		if len(results) > 1 && judge.ViewOf(sys, r.Target) != "" {
 			continue
 		}
 		for _, p := range assumedIndependent(sys, r) {

@@ -12,6 +12,7 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/model/modeltest"
@@ -243,7 +244,7 @@ func TestLargeModel(t *testing.T) {
 	fmt.Fprintf(&text, "service top { needs %s }\n", strings.Join(names, ", "))
 	for subject, keep := range map[string][]string{"s0": nil, "s54": names[:54]} {
 		changes := planOf(t, text.String(), Options{Allowed: 0.00222, Keep: keep}).Whole.Changes
-		if !slices.ContainsFunc(changes, func(c summary.PlannedChange) bool { return c.Subject.Name == subject }) || len(changes) != 1 {
+		if !slices.ContainsFunc(changes, func(c judge.PlannedChange) bool { return c.Subject.Name == subject }) || len(changes) != 1 {
 			t.Errorf("got %q, want a change of %s", actionsOf(changes), subject)
 		}
 	}
@@ -295,7 +296,7 @@ func TestLongPlan(t *testing.T) {
 		allowed += 1 / (24 * days)
 	}
 	changes := planOf(t, text, Options{Allowed: allowed + 0.5/(24*113)}).Whole.Changes
-	if len(changes) != 14 || slices.ContainsFunc(changes, func(c summary.PlannedChange) bool { return c.Change != model.OneMore }) {
+	if len(changes) != 14 || slices.ContainsFunc(changes, func(c judge.PlannedChange) bool { return c.Change != model.OneMore }) {
 		t.Errorf("got %q, want 14 spares", actionsOf(changes))
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"nines/cmd/internal/analyze/dials"
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -75,7 +74,7 @@ func (s *search) guardBroken(p plan, q *model.Requirement) (found bool) {
 			continue
 		}
 		before := s.verdict(nil, other).Status
-		if summary.Worsens(before, s.verdict(p, other).Status) {
+		if judge.VerdictWorsens(before, s.verdict(p, other).Status) {
 			s.record(other, before)
 			s.guards = append(s.guards, other)
 			found = true

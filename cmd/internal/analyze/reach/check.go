@@ -7,8 +7,8 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/dials"
 	"nines/cmd/internal/analyze/improve"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/model/derive"
 )
@@ -16,13 +16,13 @@ import (
 // This file turns the steps that a search has chosen into its result.
 
 // check returns some steps with the verdicts of `nines check` or, after an interrupt, with those that the search has.
-func (s *search) check(steps plan) (*summary.WholePlan, error) {
+func (s *search) check(steps plan) (*judge.WholePlan, error) {
 	steps = s.asFixes(steps).listed()
 	sys, after, err := s.verdictsWith(steps)
 	if err != nil {
 		return nil, err
 	}
-	found := &summary.WholePlan{System: sys, Status: model.Pass, Changes: s.changes(steps), IsUnconfirmed: s.ctx.Err() != nil}
+	found := &judge.WholePlan{System: sys, Status: model.Pass, Changes: s.changes(steps), IsUnconfirmed: s.ctx.Err() != nil}
 	s.compare(found, after)
 	found.Feasible = found.After
 	feasible := lists.Filter(steps, func(c step) bool { return c.rank() != dials.FailureRate })
@@ -86,18 +86,18 @@ func (s *search) asFixes(p plan) plan {
 }
 
 // changes describes the steps of p for the outputs.
-func (s *search) changes(p plan) (changes []summary.PlannedChange) {
+func (s *search) changes(p plan) (changes []judge.PlannedChange) {
 	for i, edits := range p.editsByStep() {
 		change := p[i].change()
 		change.Edits = lists.Unique(edits)
 		change.Where = cmp.Or(change.Where, s.places[answer.EditsKey(edits)])
-		changes = append(changes, summary.PlannedChange{Step: model.Step{Improvement: change}})
+		changes = append(changes, judge.PlannedChange{Step: model.Step{Improvement: change}})
 	}
 	return changes
 }
 
 // compare sets the status and the verdicts of a plan, given the verdicts on all requirements with its changes.
-func (s *search) compare(found *summary.WholePlan, after []model.Verdict) {
+func (s *search) compare(found *judge.WholePlan, after []model.Verdict) {
 	for _, v := range after {
 		// If an array has grown, several requirements have the same origin.
 		origin := derive.RestatedRequirement(s.Rater.System, v.Requirement, found.System)
@@ -116,7 +116,7 @@ func (s *search) compare(found *summary.WholePlan, after []model.Verdict) {
 		if !isStated {
 			continue
 		}
-		isBroken := !found.IsUnconfirmed && summary.Worsens(v.Status, now.Status)
+		isBroken := !found.IsUnconfirmed && judge.VerdictWorsens(v.Status, now.Status)
 		if isBroken || slices.Contains(s.Wanted, v.Requirement) {
 			found.Before = append(found.Before, v)
 			found.After = append(found.After, now)

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/judge"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -134,7 +134,7 @@ func (e *evaluation) subject() model.Target {
 	if e.shown == nil {
 		return model.Target{}
 	}
-	whole := summary.ViewOf(e.sys, e.shown.Target)
+	whole := judge.ViewOf(e.sys, e.shown.Target)
 	if i := slices.IndexFunc(e.sys.Targets, func(t model.Target) bool { return t.Name == whole }); i >= 0 {
 		return e.sys.Targets[i]
 	}
@@ -164,7 +164,7 @@ func (e *evaluation) addSLO(o outline, requirements []*syntax.Require) Addition 
 	for _, v := range e.verdicts {
 		q := v.Requirement
 		i := slices.IndexFunc(requirements, func(r *syntax.Require) bool { return r.Measure != nil && within(q.Pos, r) })
-		if i >= 0 && e.sys.Targets[q.Target].Name == service && summary.IsSLO(e.sys, q) {
+		if i >= 0 && e.sys.Targets[q.Target].Name == service && judge.IsSLO(e.sys, q) {
 			return Addition{Edits: []Edit{}, Select: placeOfNode(requirements[i].Measure.Bound)}
 		}
 	}

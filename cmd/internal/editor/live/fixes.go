@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -41,16 +42,16 @@ func (e *evaluation) fixes(ctx context.Context) (fixes []Fix, pending bool) {
 
 // bestFixes returns the shortlist of the helpful fixes of x, converted for the page. It is empty if x is about the state at
 // the end of a mission.
-func (e *evaluation) bestFixes(x *summary.Focused) []Fix {
+func (e *evaluation) bestFixes(x *judge.Focused) []Fix {
 	list := []Fix{}
 	if isMission := x.At != 0; isMission { // a mission has no downtime per year to save
 		return list
 	}
-	isUseless := func(fix model.Improvement) bool { return !summary.Helps(&x.Explanation, fix) }
+	isUseless := func(fix model.Improvement) bool { return !judge.Helps(&x.Explanation, fix) }
 	helpful := slices.DeleteFunc(slices.Clone(x.Improvements), isUseless)
 	downtime, _ := e.shown.Find(model.Downtime)
 	names := summary.NamesIn(e.sys)
-	for _, i := range summary.Shortlist(helpful, maxFixes) {
+	for _, i := range judge.Shortlist(helpful, maxFixes) {
 		fix := helpful[i]
 		list = append(list, newFix(e.File, names.Fix(fix), downtime).about(x.Focus, fix))
 	}
@@ -64,7 +65,7 @@ func newFix(file string, i model.Improvement, downtime model.Value) Fix {
 		Saves:     savingOf(i, downtime),
 		Assumes:   strings.Join(summary.Assumptions(i), ", and "),
 		Edits:     editsIn(file, i.Edits),
-		Group:     summary.GroupOf(i).Heading(),
+		Group:     summary.FixHeading(judge.GroupOf(i)),
 		Elsewhere: elsewhere(file, i.Subject.Pos, i.Edits),
 	}
 }
@@ -80,10 +81,10 @@ func savingOf(i model.Improvement, downtime model.Value) string {
 }
 
 // about returns the fix with the effect of i on the loss f, in place of the downtime that it saves.
-func (fix Fix) about(f summary.Focus, i model.Improvement) Fix {
+func (fix Fix) about(f judge.Focus, i model.Improvement) Fix {
 	if f.IsSet() {
 		fix.Saves = ""
-		fix.Effect = "takes the " + f.Called() + " to " + summary.AfterText(*i.Value)
+		fix.Effect = "takes the " + summary.MeasureName(f) + " to " + summary.AfterText(*i.Value)
 	}
 	return fix
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -26,7 +27,7 @@ type Requirement struct {
 
 // requirements converts verdicts for the page. risks may be nil. count sums up the verdicts, as in "1 of 2 missed",
 // and is "" if the model has no requirement.
-func (e *evaluation) requirements(verdicts []model.Verdict, risks []summary.Risk) (list []Requirement, count string) {
+func (e *evaluation) requirements(verdicts []model.Verdict, risks []judge.Risk) (list []Requirement, count string) {
 	list = []Requirement{}
 	e.requirementValues = nil
 	tally := verdict.NewTally(e.analysis.Diagnostics)
@@ -49,8 +50,8 @@ func (e *evaluation) requirements(verdicts []model.Verdict, risks []summary.Risk
 			Verdict: word,
 			Outcome: e.outcome(row, &v),
 			Details: append(details(row, &v), missed...),
-			Leads:   target.Name == e.shown.Target.Name || summary.ViewOf(e.sys, *target) == e.shown.Target.Name,
-			IsSLO:   summary.IsSLO(e.sys, q),
+			Leads:   target.Name == e.shown.Target.Name || judge.ViewOf(e.sys, *target) == e.shown.Target.Name,
+			IsSLO:   judge.IsSLO(e.sys, q),
 		})
 	}
 	if tally.Total() == 0 {
@@ -71,11 +72,11 @@ func details(row verdict.Row, v *model.Verdict) []string {
 }
 
 // riskLines returns the lines to show below the verdict v on the named service.
-func riskLines(risks []summary.Risk, service string, v *model.Verdict) []string {
+func riskLines(risks []judge.Risk, service string, v *model.Verdict) []string {
 	for _, risk := range risks {
 		if risk.Target.Name == service && risk.Requirements[0] == v.Requirement.Text {
 			showsWindows := v.Value != nil && v.Value.Measure == model.Met && v.Value.Method == model.Simulated
-			if text := risk.Brief(); text != "" && !showsWindows {
+			if text := summary.BriefRisk(&risk); text != "" && !showsWindows {
 				return []string{text}
 			}
 		}

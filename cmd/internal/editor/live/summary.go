@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -47,7 +48,7 @@ type Cause struct {
 func (e *evaluation) summarize(ctx context.Context, pending bool) *Summary {
 	service := summary.Describe(e.sys, *e.shown)
 	text := summary.Of(service, summary.Options{
-		Timed:        summary.HasMission(e.sys),
+		Timed:        judge.HasMission(e.sys),
 		OnlyMachines: summary.CountsOnlyMachines(e.sys, service.Target),
 	})
 	s := &Summary{
@@ -80,20 +81,20 @@ func (e *evaluation) summarize(ctx context.Context, pending bool) *Summary {
 		toExplain = toExplain[1:]
 	}
 	isShown := loss != nil || text.Measure == model.Availability // the measure in the headline
-	loss = cmp.Or(loss, summary.OnDowntime(*e.shown))
-	s.Loss = loss.Focus.Noun() + loss.Qualifier()
+	loss = cmp.Or(loss, judge.OnDowntime(*e.shown))
+	s.Loss = summary.LossNoun(loss.Focus) + summary.CausesQualifier(loss)
 	s.Columns = "share"
 	if isShown {
 		s.Causes, amounts = e.causeRows(summary.NamesIn(e.sys), loss)
 	}
-	if head := loss.Focus.AmountHead(); head != "" && !(loss.Focus.IsSet() && loss.IsRough()) {
+	if head := summary.AmountHead(loss.Focus); head != "" && !(loss.Focus.IsSet() && loss.IsRough()) {
 		s.Columns = strings.ToLower(strings.Replace(head, "DOWN/", "PER ", 1)) + ", and share"
 	}
 
 	values := slices.Concat(text.Shown, e.requirementValues, amounts)
 	s.Legend = summary.AccuracyOf(values).Sentences()
 	if !pending {
-		s.Legend = strings.TrimSpace(s.Legend + " " + loss.Remark())
+		s.Legend = strings.TrimSpace(s.Legend + " " + summary.SharesRemark(loss))
 	}
 	notes := e.notesAbout(values, toExplain)
 	for _, note := range summary.WorthActingOn(notes, values) {
@@ -121,7 +122,7 @@ func timeToFailureLine(s summary.Summary) int {
 
 // causeRows returns the main causes of a service's loss, followed by any outside services. The
 // list is empty if the loss is zero or unknown. amounts are the values that the list shows.
-func (e *evaluation) causeRows(names *summary.Names, r *summary.Focused) (list []Cause, amounts []summary.Shown) {
+func (e *evaluation) causeRows(names *summary.Names, r *judge.Focused) (list []Cause, amounts []summary.Shown) {
 	list = []Cause{}
 	total, _ := r.Measured()
 	if !r.Focus.IsSet() && !(total.Value > 0) || len(r.Budget) == 0 { // unlike <= 0, this also holds for NaN
@@ -129,7 +130,7 @@ func (e *evaluation) causeRows(names *summary.Names, r *summary.Focused) (list [
 	}
 	loss := *r
 	loss.Budget = summary.ShownCauses(e.sys, r.Result)
-	lines, amounts := names.CauseLines(names.GroupCauses(&loss, summary.MaxCauses, false /* listAll */))
+	lines, amounts := names.CauseLines(names.GroupCauses(&loss, judge.MaxCauses, false /* listAll */))
 	for _, c := range lines {
 		list = append(list, Cause{Name: c.Label, Downtime: c.Amount, Percent: c.Percent, Share: c.Share})
 	}
@@ -144,7 +145,7 @@ func (e *evaluation) generalNotes(values []summary.Shown) []model.Diagnostic {
 		if model.IsAbsenceCode(note.Code) {
 			continue // It covers the missing values of all services. notesAbout adds one for the shown service alone.
 		}
-		if note.Code == summary.SimulatedCode {
+		if note.Code == judge.SimulatedCode {
 			if !showsSimulated {
 				continue
 			}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/judge"
 	"nines/dsl"
 	"nines/model"
 )
@@ -18,7 +18,7 @@ func (m *Model) HasOnlyComponents() bool {
 	sys := m.System
 	return !slices.ContainsFunc(sys.Targets, func(t model.Target) bool {
 		name := model.ParseName(t.Name).Declared
-		return !summary.IsComponent(sys, name) || sys.ProtectionOf(name) != nil
+		return !judge.IsComponent(sys, name) || sys.ProtectionOf(name) != nil
 	})
 }
 
@@ -30,7 +30,7 @@ func (m *Model) addComponentTargets(ctx context.Context) {
 	isListed := map[string]bool{}
 	for _, p := range m.System.Parts {
 		isSurplusCopy := isListed[model.Unindexed(p.Name)] && len(components) >= maxListedCopies
-		if p.Kind == model.Component && !isSurplusCopy && !summary.IsComponent(m.System, p.Name) {
+		if p.Kind == model.Component && !isSurplusCopy && !judge.IsComponent(m.System, p.Name) {
 			isListed[model.Unindexed(p.Name)] = true
 			name := fmt.Sprintf("only-component-%d", len(components))
 			components[name] = p

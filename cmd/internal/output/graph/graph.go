@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -24,7 +24,7 @@ type Subject struct {
 	Impacts      []model.Verdict     // what the failures in Down do to the services that the caption names
 
 	// Focus names the loss that the first explanation divides.
-	Focus summary.Focus
+	Focus judge.Focus
 
 	// Mission is the period in seconds over which the boxes show their reliability. If it is 0, they show availabilities.
 	Mission float64
@@ -36,7 +36,7 @@ type Subject struct {
 
 // Refocus makes the colors and shares of s refer to the loss that x explains, in place of the first explanation.
 // mission is the new s.Mission, and own the new s.Own if that is not 0.
-func (s *Subject) Refocus(x *summary.Focused, mission float64, own func(part int) (float64, bool)) {
+func (s *Subject) Refocus(x *judge.Focused, mission float64, own func(part int) (float64, bool)) {
 	first := s.Explanations[0]
 	first.Budget = x.Budget
 	first.Waits = nil

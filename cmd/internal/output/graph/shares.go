@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -27,8 +28,8 @@ func (b *builder) isSimulated() bool { return slices.ContainsFunc(b.causes, mode
 // levelShares gives replicas the mean of their shares if the simulation cannot tell them apart. Those are the replicas
 // that share a row in the table of causes.
 func (b *builder) levelShares() {
-	measured, _ := summary.SplitStandIns(summary.ShownCauses(b.System, b.Explanations[0].Result))
-	rows, _ := summary.Causes(measured, true /* list all */)
+	measured, _ := judge.SplitStandIns(summary.ShownCauses(b.System, b.Explanations[0].Result))
+	rows, _ := judge.Causes(measured, true /* list all */)
 	for _, row := range rows {
 		if row.Cause == model.MaintenanceCause { // It has one row, whatever its shares are.
 			continue
@@ -129,23 +130,23 @@ func (b *builder) boxesFor(causes []model.Cost) []Node {
 		causes[i].Share = b.shares[eventOfCost(c)]
 	}
 	slices.SortStableFunc(causes, func(x, y model.Cost) int { return cmp.Compare(y.Share, x.Share) })
-	rows, rest := summary.Causes(causes, true /* list all */)
+	rows, rest := judge.Causes(causes, true /* list all */)
 	// Each cause in the rest is tiny, but together they can be large.
 	for _, entries := range lists.Group(rest.Entries, func(c model.Cost) string { return model.Unindexed(b.nameOf(c)) }) {
-		rows = append(rows, summary.Cause{Entries: entries})
+		rows = append(rows, judge.Cause{Entries: entries})
 	}
 	var boxes []Node
-	boxKey := func(row summary.Cause) string {
+	boxKey := func(row judge.Cause) string {
 		if row.Cause == model.DomainCause && row.Share >= minShare { // Zones stay together, even if their shares differ.
 			return "domain " + model.Unindexed(b.nameOf(row.Cost))
 		}
 		return b.rowName(row)
 	}
 	for _, group := range lists.Group(rows, boxKey) {
-		name := b.rowName(summary.Sum(group))
+		name := b.rowName(judge.Sum(group))
 		box := Node{ID: "cause " + name, Name: b.labels.Label(name), Kind: Part, Parent: noParent}
 		var events []event
-		for _, c := range summary.Sum(group).Entries {
+		for _, c := range judge.Sum(group).Entries {
 			events = append(events, eventOfCost(c))
 			box.inAllCopies = append(box.inAllCopies, b.nameOf(c))
 		}
@@ -178,7 +179,7 @@ func (b *builder) nameOf(c model.Cost) string {
 }
 
 // rowName is like nameOf for all causes in a row.
-func (b *builder) rowName(row summary.Cause) string {
+func (b *builder) rowName(row judge.Cause) string {
 	var names []string
 	for _, c := range row.Entries {
 		names = append(names, b.nameOf(c))
@@ -374,7 +375,7 @@ func (b *builder) noteCauses(g *Graph, lead string, boxes []Node) {
 		return
 	}
 	isAsLarge := func(n Node) bool { return n.Share >= boxes[0].Share }
-	if g.Finding == "" && boxes[0].Share >= summary.LargeShare && !slices.ContainsFunc(g.Nodes, isAsLarge) {
+	if g.Finding == "" && boxes[0].Share >= judge.LargeShare && !slices.ContainsFunc(g.Nodes, isAsLarge) {
 		g.Finding = fmt.Sprintf("%s causes %s, which is more than any box.", names[0], b.shareText(boxes[0].Share))
 	}
 	const maxNames = 2

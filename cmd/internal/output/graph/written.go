@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -158,7 +158,7 @@ func (w *written) findDeclarations(sys *model.System) {
 		if n := &w.nodes[sys.Original(t.Node)]; isInline(n) {
 			n.Name = t.Name
 		}
-		storeOf[t.Name] = summary.ViewOf(sys, t)
+		storeOf[t.Name] = judge.ViewOf(sys, t)
 	}
 	for node := range w.nodes {
 		n := &w.nodes[node]

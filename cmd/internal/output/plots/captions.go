@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -54,8 +55,8 @@ func longRunNote(list ...Design) string {
 		for _, r := range d.Results {
 			targets = append(targets, r.Target)
 		}
-		isAffected := func(r model.Result) bool { return len(summary.FactsOf(d.System, r.Target).Unrepaired) > 0 }
-		if summary.HasUnrepaired(d.System) && slices.ContainsFunc(d.Results, isAffected) {
+		isAffected := func(r model.Result) bool { return len(judge.FactsOf(d.System, r.Target).Unrepaired) > 0 }
+		if judge.HasUnrepaired(d.System) && slices.ContainsFunc(d.Results, isAffected) {
 			unrepaired = "This is the state after all components without repair have failed."
 		}
 	}
@@ -178,10 +179,10 @@ func GraphCaption(d Design, list []model.Explanation, mission float64, hasMarks 
 	switch {
 	case d.Focused != nil:
 		if d.Focused.Budget != nil {
-			k.Finding = lead + "the " + d.Focused.Focus.Divided() + " of " + service + d.Focused.Qualifier() + "."
+			k.Finding = lead + "the " + summary.DividedLoss(d.Focused.Focus) + " of " + service + summary.CausesQualifier(d.Focused) + "."
 		}
-		k.Source = sourceNote(accuracyOf(d.Focused.Shown()), d)
-		k = k.WithNote(d.Focused.Remark())
+		k.Source = sourceNote(accuracyOf(summary.ShownOfLoss(d.Focused)), d)
+		k = k.WithNote(summary.SharesRemark(d.Focused))
 	case summary.DescribesOnlyTheEnd(d.System, x):
 		return k.WithNote("Some failures are permanent, so " + service + " has no yearly downtime.")
 	case x.At > 0:

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -48,7 +49,7 @@ func TestComparisonNamesItsLabels(t *testing.T) {
 		for _, shareError := range []float64{0, 0.01} {
 			v := model.Share(m, model.ProbOf(0.8))
 			v.At = model.Year
-			x := summary.NewFocused(model.Result{Values: []model.Value{v}}, summary.Focus{Measure: m})
+			x := judge.NewFocused(model.Result{Values: []model.Value{v}}, judge.Focus{Measure: m})
 			x.Budget = []model.Cost{{Name: "db", Cause: "component", Share: 1}}
 			x.Error = shareError
 			list = append(list, Design{System: &model.System{}, Focused: x})

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -18,8 +19,8 @@ type comparedBar struct {
 	chart.Stack        // without segments
 	service     string // its label
 	causes      []model.Cost
-	ownNames    *summary.Names             // set if a name may mean something else in the other bars
-	write       func(summary.Cause) string // the amount of some of the causes
+	ownNames    *summary.Names           // set if a name may mean something else in the other bars
+	write       func(judge.Cause) string // the amount of some of the causes
 }
 
 func byTotal(a, b comparedBar) int { return cmp.Compare(a.Total, b.Total) }
@@ -228,7 +229,7 @@ func (o outcome) missesOnlyOthers() bool {
 
 // bar returns the bar of one of the outcomes of s. tally replaces its verdict, unless it is "".
 func (s section) bar(o outcome, causes []model.Cost, tally string) comparedBar {
-	bar := comparedBar{causes: causes, write: func(c summary.Cause) string { return causeTime(c, o.downtime) }}
+	bar := comparedBar{causes: causes, write: func(c judge.Cause) string { return causeTime(c, o.downtime) }}
 	bar.service = s.label
 	bar.Total = o.downtime.Value
 	bar.Heading = []chart.Phrase{
@@ -324,7 +325,7 @@ func FailureComparison(list []Design) *chart.Stacks {
 	var totals []reading
 	for _, d := range list {
 		x := d.Explanation
-		bar := comparedBar{write: func(c summary.Cause) string { return probabilityText(c.Share * x.Down) }}
+		bar := comparedBar{write: func(c judge.Cause) string { return probabilityText(c.Share * x.Down) }}
 		bar.Heading = []chart.Phrase{{Text: d.Name, Bold: true}, {Text: probabilityText(x.Down), Bold: true}}
 		if mixesTimes && x.At > 0 {
 			bar.Heading = append(bar.Heading, chart.Phrase{Text: "after " + quantity.Period(x.At)})
@@ -357,14 +358,14 @@ func focusComparison(list []Design, names *summary.Names) *chart.Stacks {
 	showsAmounts := !slices.ContainsFunc(list, hasOnlyShares)
 	for _, d := range list {
 		x := d.Focused
-		bar := comparedBar{causes: x.Budget, write: func(c summary.Cause) string {
-			t := x.Tabulate([]summary.Cause{c})
+		bar := comparedBar{causes: x.Budget, write: func(c judge.Cause) string {
+			t := summary.TabulateLoss(x, []judge.Cause{c})
 			if showsAmounts {
 				return t.Amounts[0]
 			}
 			return t.Shares[0]
 		}}
-		bar.Heading = []chart.Phrase{{Text: d.Name, Bold: true}, {Text: focus.Called() + " " + measuredText(x), Bold: true}}
+		bar.Heading = []chart.Phrase{{Text: d.Name, Bold: true}, {Text: summary.MeasureName(focus) + " " + measuredText(x), Bold: true}}
 		if mixesTimes {
 			bar.Heading = append(bar.Heading, chart.Phrase{Text: "over " + quantity.Period(x.Focus.At)})
 		}
@@ -388,7 +389,7 @@ func focusComparison(list []Design, names *summary.Names) *chart.Stacks {
 			bars[i].Limit = chart.Mark{}
 		}
 	}
-	length := summary.Focus{Measure: focus.Measure}.AmountName() // The periods may differ.
+	length := summary.AmountName(judge.Focus{Measure: focus.Measure}) // The periods may differ.
 	k = k.WithNote("The bars show " + length + ", so a shorter bar is better.")
 	switch {
 	case !showsAmounts:
@@ -407,7 +408,7 @@ func focusComparison(list []Design, names *summary.Names) *chart.Stacks {
 // hasOnlyShares reports whether the amount of some cause in d.Focused is unknown.
 func hasOnlyShares(d Design) bool {
 	return slices.ContainsFunc(d.Focused.Budget, func(c model.Cost) bool {
-		return c.Share > 0 && d.Focused.Tabulate([]summary.Cause{{Entries: []model.Cost{c}}}).Amounts[0] == ""
+		return c.Share > 0 && summary.TabulateLoss(d.Focused, []judge.Cause{{Entries: []model.Cost{c}}}).Amounts[0] == ""
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -31,7 +32,7 @@ func rowsByLabel(bars []comparedBar, explanations []*model.Explanation) (rows []
 		own[i] = bar.ownNames.CompareCauses(explanations[i:i+1], len(bar.causes))
 		for _, r := range own[i] {
 			if _, found := largest[r.Label]; !found && r.Rest == 0 {
-				rows = append(rows, summary.CauseRow{Label: r.Label, Causes: make([]summary.Cause, len(bars))})
+				rows = append(rows, summary.CauseRow{Label: r.Label, Causes: make([]judge.Cause, len(bars))})
 			}
 			largest[r.Label] = max(largest[r.Label], r.Causes[0].Share*bar.Total)
 		}
@@ -51,7 +52,7 @@ func rowsByLabel(bars []comparedBar, explanations []*model.Explanation) (rows []
 			}
 		}
 		rest.Rest += len(others)
-		rest.Causes = append(rest.Causes, summary.Subtotal(others))
+		rest.Causes = append(rest.Causes, judge.Subtotal(others))
 	}
 	if rest.Rest > 0 {
 		rows = append(rows, rest)

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
@@ -135,7 +136,7 @@ func costLimitName(limits []limit, list []Design) string {
 	if len(lists.Unique(statuses)) == 1 {
 		return text + ": " + verdict.StatusWord(statuses[0])
 	}
-	met := lists.Filter(statuses, func(s model.Status) bool { return s == model.Pass || s == summary.AtRisk })
+	met := lists.Filter(statuses, func(s model.Status) bool { return s == model.Pass || s == judge.AtRisk })
 	return fmt.Sprintf("%s: met by %d of %d", text, len(met), len(statuses))
 }
 

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
@@ -131,7 +132,7 @@ func Downtime(d Design, r *model.Result) *chart.Distribution {
 // periodsName returns the plural noun for windows of some length, to follow a number. It calls 30 days a month.
 func periodsName(length float64) string {
 	switch {
-	case length == summary.UsualWindow:
+	case length == judge.UsualWindow:
 		return "months"
 	case verdict.WindowName(length) != "":
 		return verdict.WindowsName(length)

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
@@ -97,7 +98,7 @@ func limitsOver(sys *model.System, service string, v model.Value) []limit {
 // limitsOn returns the limits on the measure m of a service.
 func limitsOn(sys *model.System, service string, m model.Measure) (limits []limit) {
 	for _, q := range sys.Requirements {
-		isOtherKind := summary.IsSLO(sys, &q) || q.Confidence.P > 0 || q.Survives != nil
+		isOtherKind := judge.IsSLO(sys, &q) || q.Confidence.P > 0 || q.Survives != nil
 		if q.Measure != m || sys.Targets[q.Target].Name != service || isOtherKind {
 			continue
 		}
@@ -172,7 +173,7 @@ func outageVerdict(d Design, service string, drawn model.Measure) string {
 		return ""
 	}
 	for _, v := range story.Verdicts {
-		focus := summary.FocusOn(v.Requirement)
+		focus := judge.FocusOn(v.Requirement)
 		if focus.IsSet() && focus.Measure == drawn && v.Status == model.Pass {
 			return inQuotes(story.TextOf(v.Requirement)) + " is met."
 		}
@@ -182,7 +183,7 @@ func outageVerdict(d Design, service string, drawn model.Measure) string {
 				value = quantity.Approx(value)
 			}
 			return fmt.Sprintf("%s is %s (%s: %s).",
-				inQuotes(story.TextOf(v.Requirement)), verdict.StatusWord(v.Status), focus.Called(), value)
+				inQuotes(story.TextOf(v.Requirement)), verdict.StatusWord(v.Status), summary.MeasureName(focus), value)
 		}
 	}
 	return ""

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -52,7 +53,7 @@ func serviceRows(d Design) []serviceRow {
 	}
 	repeats := map[string]bool{}
 	for _, t := range d.System.Targets {
-		repeats[t.Name] = downOf[t.Name] == downOf[summary.ViewOf(d.System, t)]
+		repeats[t.Name] = downOf[t.Name] == downOf[judge.ViewOf(d.System, t)]
 	}
 	main := d.Story.Services
 	var sections []section

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/lists"
@@ -32,7 +33,7 @@ type Design struct {
 	// Each kind of chart needs only some of these.
 	Results     []model.Result
 	Explanation *model.Explanation
-	Focused     *summary.Focused        // set if Explanation is about another loss than the downtime
+	Focused     *judge.Focused          // set if Explanation is about another loss than the downtime
 	Changes     map[string]*model.Value // by service: its yearly downtime minus that in the first design
 	Simulation  *Simulation             // behind curves and distributions; nil if they were calculated
 }
@@ -112,7 +113,7 @@ func sloStatus(own summary.Story, service string) (status model.Status) {
 		if objectiveOf(own.System, v.Requirement, service, onAverage).exists() {
 			return v.Status
 		}
-		if summary.IsSLO(own.System, v.Requirement) {
+		if judge.IsSLO(own.System, v.Requirement) {
 			status = cmp.Or(status, v.Status)
 		}
 	}
@@ -171,7 +172,7 @@ func (o outcome) verdict() string {
 
 // briefVerdict returns a text for a column, such as "meets 99.9 %" or "99.9 % at risk".
 func briefVerdict(status model.Status, goal string) string {
-	if status == summary.AtRisk {
+	if status == judge.AtRisk {
 		return goal + " " + verdict.AtRiskWord
 	}
 	return summary.StatusVerb(status) + " " + goal
@@ -264,7 +265,7 @@ func textsOf(story summary.Story, status model.Status) (texts []string) {
 func Doubt(list []Design) string {
 	options := leadOptions(list)
 	text := verdict.Among(options, model.Undecided, maxNames)
-	if risks := verdict.Among(options, summary.AtRisk, maxNames); risks != "" {
+	if risks := verdict.Among(options, judge.AtRisk, maxNames); risks != "" {
 		text += " " + risks + " Your ranges allow a miss."
 	}
 	return strings.TrimSpace(text)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -16,7 +17,7 @@ import (
 func FocusRanges(d Design, r *model.Result, hasUncertainLimit bool) *chart.Table {
 	names := namesIn(d)
 	v := r.Values[0]
-	measure := summary.FocusOfValue(v).Called()
+	measure := summary.MeasureName(judge.FocusOfValue(v))
 	if v.Measure.TakesTime() {
 		measure += " over " + quantity.Period(v.At)
 	}

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -62,7 +62,7 @@ func (p *plot) usualKind() string {
 	a := p.variants[0].analysis
 	headline := a.Headline()
 	isRepaired := func(t model.Target) bool {
-		return slices.Contains(headline, t.Name) && len(summary.FactsOf(a.System, t).Unrepaired) == 0
+		return slices.Contains(headline, t.Name) && len(judge.FactsOf(a.System, t).Unrepaired) == 0
 	}
 	switch {
 	case len(headline) > 0 && !slices.ContainsFunc(a.System.Targets, isRepaired):
@@ -95,7 +95,7 @@ func (p *plot) showing(sys *model.System, q *model.Requirement) *plot {
 		own.Kind = firstOutageKind
 	case q.Measure == model.MTTF:
 		own.Kind = reliabilityKind
-	case summary.FocusOn(q).IsSet():
+	case judge.FocusOn(q).IsSet():
 		own.Kind = causesKind
 	case q.Measure == model.Recovered:
 		own.Kind = outagesKind

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/words/failure"
@@ -89,7 +90,7 @@ func (p *plot) drawOverTime(ctx context.Context, m model.Measure) (chart.Picture
 func (p *plot) addLongRun(ctx context.Context, curves []plots.Course) error {
 	for i, c := range curves {
 		v := p.variants[c.Design]
-		if len(summary.FactsOf(v.System, c.Target).Unrepaired) > 0 {
+		if len(judge.FactsOf(v.System, c.Target).Unrepaired) > 0 {
 			continue
 		}
 		found, err := v.analysis.Results(ctx, analyze.Question{Targets: []string{c.Target.Name}, LongRun: true})
@@ -201,7 +202,7 @@ func (p *plot) drawInsteadOfLongRun(ctx context.Context) (chart.Picture, error) 
 
 // endsDown reports whether all of the named services are known to end up down for good. nil means all services.
 func (v *variant) endsDown(ctx context.Context, services []string) bool {
-	if v.FaultTree || !summary.HasUnrepaired(v.System) {
+	if v.FaultTree || !judge.HasUnrepaired(v.System) {
 		return false
 	}
 	found, err := v.analysis.Results(ctx, analyze.Question{Targets: services, LongRun: true})

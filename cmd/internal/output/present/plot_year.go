@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/output/report"
@@ -21,7 +22,7 @@ func (p *plot) drawYear(ctx context.Context) (chart.Picture, error) {
 	if len(p.variants) > 1 {
 		return nil, p.cannotCompare("Give one file and at most one `--scenario`, or use `--kind downtime` to compare them.")
 	}
-	if p.HasWindow && p.Window != summary.UsualWindow {
+	if p.HasWindow && p.Window != judge.UsualWindow {
 		return nil, failure.Invalid("Leave out `--window`, or use `--kind downtime`.",
 			"`--kind year` has windows of 30 d, but got %s.", quantity.Period(p.Window))
 	}
@@ -42,7 +43,7 @@ func yearChart(ctx context.Context, a *analyze.Analyzer, service string, runs in
 		return nil, err
 	}
 	i := slices.IndexFunc(a.System.Targets, func(t model.Target) bool { return t.Name == service })
-	if facts := summary.FactsOf(a.System, a.System.Targets[i]); len(facts.Unrepaired) > 0 && !facts.Repaired {
+	if facts := judge.FactsOf(a.System, a.System.Targets[i]); len(facts.Unrepaired) > 0 && !facts.Repaired {
 		return nil, failure.NoResult("Use `--kind reliability` to see how long it lasts.",
 			"There is no typical year to draw, because %s is never repaired.", service)
 	}

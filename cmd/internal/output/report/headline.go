@@ -3,6 +3,7 @@ package report
 import (
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
@@ -26,8 +27,8 @@ type headlineService struct {
 }
 
 func newHeadlineService(sys *model.System, t model.Target) headlineService {
-	f := summary.FactsWithOptional(sys, t)
-	hard := summary.FactsOf(sys, t)
+	f := judge.FactsWithOptional(sys, t)
+	hard := judge.FactsOf(sys, t)
 	return headlineService{
 		Optional:         without(slices.Concat(f.Unrepaired, f.NoRepairTime), slices.Concat(hard.Unrepaired, hard.NoRepairTime)),
 		SoftDependencies: summary.SoftDependencies(sys, t),
@@ -45,7 +46,7 @@ func newHeadlineService(sys *model.System, t model.Target) headlineService {
 
 // serviceOf joins the facts in h with the result of that service.
 func (r *Report) serviceOf(h headlineService) summary.Service {
-	facts := summary.Facts{
+	facts := judge.Facts{
 		UpAt:         h.UpAt,
 		ServiceHours: h.ServiceHours,
 		RandomErrors: h.RandomErrors,
@@ -88,7 +89,7 @@ func (r *Report) SetSummary(s summary.Subjects, results []model.Result) {
 			r.Summary.Lead.OnlyMachines = summary.CountsOnlyMachines(r.System, t)
 		}
 		isUnlisted := !r.Selected && len(s.Displayed) > 0 && !slices.Contains(s.Displayed, t.Name)
-		if isUnlisted && summary.ViewOf(r.System, t) == "" {
+		if isUnlisted && judge.ViewOf(r.System, t) == "" {
 			r.Summary.Unlisted = append(r.Summary.Unlisted, t.Name)
 		}
 	}
@@ -118,9 +119,9 @@ func (r *Report) SetHeadline(chosen []string) {
 		// Record which target that is.
 		onlyLongOutages := t.Over > 0 // t counts only the outages that last longer than t.Over seconds
 		if onlyLongOutages || t.Kind == model.StoreTarget {
-			res.ViewOf = summary.ViewOf(r.System, t)
+			res.ViewOf = judge.ViewOf(r.System, t)
 		}
-		res.Component = summary.IsComponent(r.System, t.Name)
+		res.Component = judge.IsComponent(r.System, t.Name)
 		if slices.Contains(chosen, t.Name) {
 			h := newHeadlineService(r.System, t)
 			h.OnlyMachines = len(chosen) == 1 && summary.CountsOnlyMachines(r.System, t)
@@ -128,7 +129,7 @@ func (r *Report) SetHeadline(chosen []string) {
 		}
 	}
 	slices.SortFunc(r.Headline, func(a, b headlineService) int { return slices.Index(chosen, a.Name) - slices.Index(chosen, b.Name) })
-	r.Mission = summary.HasMission(r.System)
+	r.Mission = judge.HasMission(r.System)
 	r.UncertainParams = summary.UncertainParams(r.System)
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
@@ -35,7 +36,7 @@ func (r *Report) ServiceLabel(name string) string { return safe.Text(r.Names().L
 func NameWithTitle(t model.Target) string { return safe.Text(summary.NameAndTitle(t.Name, t.Title)) }
 
 // CauseLabel returns the label of a cause for a table, safe to print. It cuts the title to maxNameWidth columns.
-func (r *Report) CauseLabel(c summary.Cause) string {
+func (r *Report) CauseLabel(c judge.Cause) string {
 	shorten := func(text string) string { return layout.Shortened(safe.Text(text), maxNameWidth) }
 	return safe.Text(r.Names().CauseWithin(c, shorten))
 }

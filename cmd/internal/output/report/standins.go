@@ -44,7 +44,7 @@ func (r *Report) StandInTable(outside summary.CauseGroup, total model.Value) lay
 		Shown:     append(amounts.Shown, summary.Shown{Value: aRange, Derived: true}),
 	}
 	for i, c := range rows {
-		t.Rows = append(t.Rows, []string{labels[i], amounts.Amounts[i], amounts.Shares[i], c.StandInRange(total)})
+		t.Rows = append(t.Rows, []string{labels[i], amounts.Amounts[i], amounts.Shares[i], summary.StandInRange(c, total)})
 	}
 	return t.WithInlineCaption("Outside services, not measured")
 }

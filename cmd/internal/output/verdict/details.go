@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -55,7 +56,7 @@ func (w *Writer) Details() []string {
 
 // Unrepaired returns the components that are never repaired, if an SLO is missed because its service ends up down.
 func (w *Writer) Unrepaired() []string {
-	if w.Status != model.Fail || w.Value == nil || !summary.IsSLO(w.System, w.Requirement) {
+	if w.Status != model.Fail || w.Value == nil || !judge.IsSLO(w.System, w.Requirement) {
 		return nil
 	}
 	bounds := w.Value.Bounds()
@@ -69,7 +70,7 @@ func (w *Writer) Unrepaired() []string {
 	if !endsDown {
 		return nil
 	}
-	return summary.FactsOf(w.System, *w.Service).Unrepaired
+	return judge.FactsOf(w.System, *w.Service).Unrepaired
 }
 
 // A conversion calculates an amount to print from a value x, such as the yearly downtime from an availability. If x is

@@ -45,7 +45,7 @@ func IsPrecise(low, high float64) bool {
 }
 
 // AtRiskWord is the verdict on a met requirement that the ranges of the params allow to be missed.
-const AtRiskWord = string(summary.AtRisk)
+const AtRiskWord = string(judge.AtRisk)
 
 // Word returns the verdict as "met", "at risk", "missed" or "undecided".
 func (r Row) Word() string {
@@ -73,19 +73,19 @@ func (r Row) WordBesideWindows() string {
 func StatusWord(s model.Status) string {
 	return map[model.Status]string{
 		model.Pass:      "met",
-		summary.AtRisk:  AtRiskWord,
+		judge.AtRisk:    AtRiskWord,
 		model.Fail:      "missed",
 		model.Undecided: "undecided",
 	}[s]
 }
 
-// WithRisks returns a copy of s for a chart. Each verdict whose Row is at risk has the status summary.AtRisk, and comes
+// WithRisks returns a copy of s for a chart. Each verdict whose Row is at risk has the status judge.AtRisk, and comes
 // before the met ones.
 func WithRisks(s summary.Story) summary.Story {
 	var unsafe, met []model.Verdict
 	for _, v := range s.Verdicts {
 		if judge.MarginOf(s.System, &v, s.ResultOf(s.System.Targets[v.Requirement.Target].Name)).AtRisk() {
-			v.Status = summary.AtRisk
+			v.Status = judge.AtRisk
 		}
 		if v.Status == model.Pass {
 			met = append(met, v)

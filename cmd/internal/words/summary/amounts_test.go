@@ -3,6 +3,7 @@ package summary_test
 import (
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -28,7 +29,7 @@ func TestAmounts(t *testing.T) {
 		{total: exact, hours: 5.83, low: 5, high: 6.66, want: "≈ 5.8 h, 58 %"},
 	} {
 		cost := model.Cost{Share: c.hours / 10, Down: c.hours * hour, Low: c.low * hour, High: c.high * hour}
-		downtime, share := summary.Cause{Cost: cost}.Amounts(c.total)
+		downtime, share := summary.CauseAmounts(judge.Cause{Cost: cost}, c.total)
 		if got := downtime + ", " + share; got != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}

@@ -3,6 +3,7 @@ package summary
 import (
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
@@ -33,13 +34,14 @@ func (s Subjects) Swept(evaluated []string, isAffected func(name string) bool) (
 // returned as it is, and nil means all targets. In a model with many services, a summary needs only the
 // headline, the top-level ones and those with a requirement.
 func Displayed(sys *model.System, selected []string) []string {
-	whole := lists.Filter(sys.Targets, func(t model.Target) bool { return ViewOf(sys, t) == "" })
-	if len(selected) > 0 || len(lists.UniqueBy(namesOf(whole), model.Unindexed)) <= FewServices {
+	whole := lists.Filter(sys.Targets, func(t model.Target) bool { return judge.ViewOf(sys, t) == "" })
+	if len(selected) > 0 || len(lists.UniqueBy(judge.NamesOf(whole), model.Unindexed)) <= FewServices {
 		return selected
 	}
-	names := slices.Concat(Choose(sys, nil), namesOf(topLevel(AsWritten(sys), foreground(sys, whole))))
+	top := judge.TopLevel(judge.AsWritten(sys), judge.Foreground(sys, whole))
+	names := slices.Concat(judge.Choose(sys, nil), judge.NamesOf(top))
 	for _, q := range sys.Requirements {
-		names = append(names, sys.Targets[q.Target].Name, ViewOf(sys, sys.Targets[q.Target]))
+		names = append(names, sys.Targets[q.Target].Name, judge.ViewOf(sys, sys.Targets[q.Target]))
 	}
-	return namesOf(targetsNamed(sys, names))
+	return judge.NamesOf(judge.TargetsNamed(sys, names))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
@@ -32,16 +33,18 @@ func FailoversOf(sys *model.System, r model.Result) []Failover {
 const nearly = 0.1
 
 // outlasting returns the share of the downtime that the triggers cause while the standby is not failing over.
-func (f Failover) outlasting() float64 { return f.share + Subtotal(f.inner).Share - f.Standby.Share }
+func (f Failover) outlasting() float64 {
+	return f.share + judge.Subtotal(f.inner).Share - f.Standby.Share
+}
 
 // isExplained reports whether the triggers of f have a noticeable downtime, and about that of the failover.
 func (f Failover) isExplained() bool {
-	return f.share >= minShare && math.Abs(f.outlasting()) <= nearly*f.share
+	return f.share >= judge.MinShare && math.Abs(f.outlasting()) <= nearly*f.share
 }
 
 // isOutlasted reports whether the triggers of f cause a noticeable downtime that the failover does not end.
 func (f Failover) isOutlasted() bool {
-	return f.share >= minShare && f.outlasting() > nearly*f.share
+	return f.share >= judge.MinShare && f.outlasting() > nearly*f.share
 }
 
 // candidateFailovers returns a Failover for each standby of services that r waits for.
@@ -58,7 +61,7 @@ func candidateFailovers(sys *model.System, r model.Result) (list []Failover) {
 		starters := failoverStarters(sys, &sys.Nodes[node])
 		isTrigger := func(c model.Cost) bool { return starters[model.Event{Name: c.Subject(), Cause: c.Cause}] }
 		triggers := lists.Filter(r.Budget, isTrigger)
-		f := Failover{Standby: wait, share: Subtotal(triggers).Share}
+		f := Failover{Standby: wait, share: judge.Subtotal(triggers).Share}
 		f.inner = innerFailovers(sys, &sys.Nodes[node], r.Budget)
 		for _, c := range triggers {
 			f.Triggers = append(f.Triggers, c.Name)
@@ -84,7 +87,7 @@ func innerFailovers(sys *model.System, standby *model.Node, causes []model.Cost)
 // NestedFailoverNote says that a large failover time in r depends on another standby too. It is "" if none does.
 func NestedFailoverNote(sys *model.System, r model.Result) string {
 	for _, f := range candidateFailovers(sys, r) {
-		if Subtotal(f.inner).Share >= LargeShare {
+		if judge.Subtotal(f.inner).Share >= judge.LargeShare {
 			names := NamesIn(sys)
 			return "If a failover of " + names.Phrase(model.Unindexed(f.inner[0].Name)) + " triggers one of " +
 				names.Phrase(f.Standby.Name) + ", both count for the first."
@@ -185,7 +188,7 @@ func (f Failover) asCause(triggers []model.Cost) model.Cost {
 	}
 	var main []string
 	for _, t := range triggers {
-		if IsCloseTo(t.Share, triggers[0].Share) {
+		if judge.IsCloseTo(t.Share, triggers[0].Share) {
 			main = append(main, cmp.Or(t.Title, model.Unindexed(t.Subject())))
 		}
 	}
@@ -200,9 +203,6 @@ func (f Failover) asCause(triggers []model.Cost) model.Cost {
 	c.Modes = &[]model.ModeShare{{Name: kind, Share: 1, Low: 1, High: 1}}
 	return c
 }
-
-// IsCloseTo reports whether a cause with the given share is so near the largest that naming only that one would mislead.
-func IsCloseTo(share, largest float64) bool { return share >= 0.8*largest }
 
 const triggerLead = "largest cause"
 

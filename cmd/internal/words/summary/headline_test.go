@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/dsl"
 	"nines/model"
 )
@@ -74,27 +75,8 @@ func TestRetriesChangeNoLead(t *testing.T) {
 		if got.Compares != want.Compares {
 			t.Errorf("%s\ngot Compares %t, want %t", retried, got.Compares, want.Compares)
 		}
-		if got, want := Watched(AsWritten(with), nil), Watched(without, nil); !slices.Equal(got, want) {
+		if got, want := judge.Watched(judge.AsWritten(with), nil), judge.Watched(without, nil); !slices.Equal(got, want) {
 			t.Errorf("%s\ngot the watched services %q, want %q", retried, got, want)
-		}
-	}
-}
-
-// TestCalledServiceIsNoHeadline has the ways in which a caller bypasses the node of a service.
-func TestCalledServiceIsNoHeadline(t *testing.T) {
-	const price = "service price { runs pod x 2  errors 1% }\n"
-	for _, text := range []string{
-		price + "service front { needs price retry 1 }",
-		price + "service front { calls price retry 1 }",
-		price + "service front { needs price retry 1 tolerates 1m }",
-		price + "service cart { needs price retry 1 }\nservice front { uses cart }",
-		price + "service front { runs price x 2 retry 1 }",
-		price + "service front { demand 90 rps  needs price }\nservice batch { demand 90 rps priority low  needs price }\n" +
-			"# [background: batch]",
-	} {
-		sys := loadSystem(t, "component pod { fails every 30d repair 5m  capacity 100 rps }\n"+text)
-		if got := Choose(sys, nil); !slices.Equal(got, []string{"front"}) {
-			t.Errorf("%s\ngot %q, want front", text, got)
 		}
 	}
 }

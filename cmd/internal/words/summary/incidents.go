@@ -3,6 +3,7 @@ package summary
 import (
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
@@ -13,7 +14,7 @@ const typicalIncident = 4 * 3600.0
 // CountsOnlyMachines reports whether t is a software service whose model leaves out the most common causes of outages.
 // That is so if none of the services that it needs has deploys, `no deploys` or failures of the whole service.
 func CountsOnlyMachines(sys *model.System, t model.Target) bool {
-	if t.Kind != model.ServiceTarget || HasMission(sys) {
+	if t.Kind != model.ServiceTarget || judge.HasMission(sys) {
 		return false
 	}
 	hard := sys.Hard()

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
@@ -30,21 +31,12 @@ func (l label) String() string {
 	if subject == "" {
 		return detail
 	}
-	return withDetail(subject, detail)
+	return judge.WithDetail(subject, detail)
 }
 
 // commaList joins the items that are not empty.
 func commaList(items ...string) string {
 	return strings.Join(lists.Filter(items, func(item string) bool { return item != "" }), ", ")
-}
-
-// withDetail returns name followed by detail in parentheses. It returns only name if detail is empty or equals name,
-// ignoring case.
-func withDetail(name, detail string) string {
-	if detail == "" || strings.EqualFold(detail, name) {
-		return name
-	}
-	return name + " (" + detail + ")"
 }
 
 // Label returns the title of a service, component or failure domain, or its name if it has no title. The name follows
@@ -67,7 +59,7 @@ func NameAndTitle(name, title string) string {
 	if strings.EqualFold(name, title) {
 		return title
 	}
-	return withDetail(name, title)
+	return judge.WithDetail(name, title)
 }
 
 // anyIndex matches the index of a copy, and those of several, such as [1..3] or [1,4].
@@ -136,7 +128,7 @@ func poolName(name string) string {
 	if len(lists.UniqueBy(members, func(c model.Cost) string { return model.Unindexed(c.Name) })) != 1 {
 		return name
 	}
-	return commonName(members)
+	return judge.CommonName(members)
 }
 
 // ShownFix is like Fix, whose wording is fixed because stored results contain it. It also names a pool after its replicas.
@@ -172,7 +164,7 @@ func (n *Names) Event(e model.Event) string {
 	case e.Cause == model.ItselfCause && parsed.Label != "": // a failure with `hits`
 		name = parsed.Owner()
 		kind = parsed.Label
-	case e.Cause == model.MaintenanceCause && parsed.Role == unnamedMaintenance:
+	case e.Cause == model.MaintenanceCause && parsed.Role == judge.UnnamedMaintenance:
 		name = parsed.Declared
 	}
 	l := n.subjectOf(e, name)
@@ -180,14 +172,11 @@ func (n *Names) Event(e model.Event) string {
 	return l.String()
 }
 
-// unnamedMaintenance is the name of a maintenance to which the model gives none.
-const unnamedMaintenance = "maintenance"
-
 // subjectOf returns the label of what fails in e, without the kind. name is its name, or that of several copies.
 func (n *Names) subjectOf(e model.Event, name string) label {
 	parsed := model.ParseName(e.Name)
 	switch title := model.ParseName(e.Title); {
-	case e.Cause == model.MaintenanceCause && name == unnamedMaintenance:
+	case e.Cause == model.MaintenanceCause && name == judge.UnnamedMaintenance:
 		return label{}
 	case e.Cause == model.MaintenanceCause:
 		return n.labelOf(name, "")
@@ -208,15 +197,15 @@ func (n *Names) subjectOf(e model.Event, name string) label {
 }
 
 // Cause labels a row of causes, as in "Shop API (bad deploys)", "Web server × 3" or "Bad deploys of 5 services".
-func (n *Names) Cause(c Cause) string {
+func (n *Names) Cause(c judge.Cause) string {
 	return n.CauseWithin(c, func(text string) string { return text })
 }
 
 // CauseWithin is like Cause, for a narrow column. shorten cuts a title or a name that is too wide.
-func (n *Names) CauseWithin(c Cause, shorten func(string) string) string {
+func (n *Names) CauseWithin(c judge.Cause, shorten func(string) string) string {
 	l := n.causeLabel(c)
-	switch whole := withDetail(l.subject, l.name); {
-	case c.isWholeKind():
+	switch whole := judge.WithDetail(l.subject, l.name); {
+	case c.IsWholeKind():
 		l.subject = strings.ToUpper(l.subject[:1]) + l.subject[1:]
 	case l.name != "" && shorten(whole) != whole: // Only the name tells the rows apart.
 		l.subject = shorten(l.name)
@@ -230,32 +219,32 @@ func (n *Names) CauseWithin(c Cause, shorten func(string) string) string {
 }
 
 // CausePhrase is like Cause, for the middle of a sentence.
-func (n *Names) CausePhrase(c Cause) string { return n.causeLabel(c).String() }
+func (n *Names) CausePhrase(c judge.Cause) string { return n.causeLabel(c).String() }
 
-func (n *Names) causeLabel(c Cause) label {
+func (n *Names) causeLabel(c judge.Cause) label {
 	switch {
-	case c.isUnranked && len(c.Entries) > 1:
+	case c.IsUnranked && len(c.Entries) > 1:
 		return label{subject: c.Name(), kind: c.Kind()}
-	case c.isWholeKind():
+	case c.IsWholeKind():
 		return kindLabel(c)
 	}
 	e := model.Event{Name: c.Cost.Name, Title: c.Title, Cause: c.Cause}
-	if len(lists.UniqueBy(c.Entries, deploysLabel)) > 1 {
+	if len(lists.UniqueBy(c.Entries, judge.DeploysLabel)) > 1 {
 		e.Title = ""
 	}
 	var l label
-	switch copies := lists.UniqueBy(c.Entries, nameOf); {
-	case c.Cause == model.MaintenanceCause && c.Name() == unnamedMaintenance && !c.Own:
+	switch copies := lists.UniqueBy(c.Entries, judge.CauseName); {
+	case c.Cause == model.MaintenanceCause && c.Name() == judge.UnnamedMaintenance && !c.Own:
 		l = n.maintained(c)
 	case c.Cause == model.MaintenanceCause:
 		l = n.subjectOf(e, c.Name())
 	case len(copies) <= 1:
-		l = n.subjectOf(e, nameOf(c.Cost))
-	case c.isSubset:
-		l = n.subjectOf(e, subsetName(copies))
+		l = n.subjectOf(e, judge.CauseName(c.Cost))
+	case c.IsSubset:
+		l = n.subjectOf(e, judge.SubsetName(copies))
 	default:
-		l = n.subjectOf(e, commonName(copies))
-		if !c.isUncounted {
+		l = n.subjectOf(e, judge.CommonName(copies))
+		if !c.IsUncounted {
 			l.copies = len(copies)
 		}
 	}
@@ -267,7 +256,7 @@ func (n *Names) causeLabel(c Cause) label {
 }
 
 // maintained labels the dependencies whose unnamed maintenance is the cause c.
-func (n *Names) maintained(c Cause) label {
+func (n *Names) maintained(c judge.Cause) label {
 	const maxNames = 2
 	var owners []string
 	for _, entry := range c.Entries {
@@ -277,8 +266,8 @@ func (n *Names) maintained(c Cause) label {
 }
 
 // kindLabel labels a row for all causes of one kind. The copies of a declaration count once.
-func kindLabel(c Cause) label {
-	counted := fmt.Sprintf("%d %s", c.declarations(), countedNouns[c.Cause])
+func kindLabel(c judge.Cause) label {
+	counted := fmt.Sprintf("%d %s", c.Declarations(), c.CountedNoun())
 	kind := c.Kind()
 	switch {
 	case c.Mode() != "" || c.Cause == model.StartCause: // These kinds need not be nouns.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -51,8 +52,8 @@ func TestOneLabelForEachCause(t *testing.T) {
 		x := explanationOf(1, c)
 		for _, got := range []string{
 			names.Event(model.Event{Name: c.Name, Title: c.Title, Cause: c.Cause}),
-			names.Cause(Subtotal(x.Budget)),
-			names.CompareCauses([]*model.Explanation{x, x}, MaxCauses)[0].Label,
+			names.Cause(judge.Subtotal(x.Budget)),
+			names.CompareCauses([]*model.Explanation{x, x}, judge.MaxCauses)[0].Label,
 		} {
 			if got != want {
 				t.Errorf("got %q, want %q", got, want)
@@ -74,7 +75,7 @@ func TestComparedReplicas(t *testing.T) {
 		return x
 	}
 	for zones, want := range map[int]string{2: "Zone × 2", 3: "Zone"} {
-		rows := titledNames().CompareCauses([]*model.Explanation{design(2), design(zones)}, MaxCauses)
+		rows := titledNames().CompareCauses([]*model.Explanation{design(2), design(zones)}, judge.MaxCauses)
 		if len(rows) != 1 || rows[0].Label != want {
 			t.Errorf("2 and %d zones give %+v, want the one row %q", zones, rows, want)
 		}

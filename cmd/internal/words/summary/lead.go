@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/written"
 	"nines/model"
@@ -73,7 +74,7 @@ func (s Story) serviceRanks(selected []string) map[string]rank {
 			ranks[name] = r
 		}
 	}
-	for _, t := range targetsNamed(s.System, s.Headline) {
+	for _, t := range judge.TargetsNamed(s.System, s.Headline) {
 		r := rank{standing: inHeadline}
 		if t.Entry && len(s.Headline) == 1 {
 			r.standing = markedAsEntry
@@ -118,36 +119,36 @@ func (s Story) usersOfData(q *model.Requirement) []string {
 	if !q.IsAboutLoss() && !q.Measure.OfData() {
 		return nil
 	}
-	sys := AsWritten(s.System)
+	sys := judge.AsWritten(s.System)
 	store := s.ServiceOf(q)
-	views := lists.Filter(sys.Targets, func(t model.Target) bool { return t.Name == store || ViewOf(sys, t) == store })
+	views := lists.Filter(sys.Targets, func(t model.Target) bool { return t.Name == store || judge.ViewOf(sys, t) == store })
 	needsIt := func(t model.Target) bool {
 		below := sys.Below(t.Node)
 		return slices.ContainsFunc(views, func(view model.Target) bool { return below[view.Node] })
 	}
-	if users := lists.Filter(targetsNamed(sys, s.Headline), needsIt); users != nil {
-		return namesOf(users)
+	if users := lists.Filter(judge.TargetsNamed(sys, s.Headline), needsIt); users != nil {
+		return judge.NamesOf(users)
 	}
-	top := topLevel(sys, foreground(sys, withoutCalledStores(sys, candidates(sys))))
+	top := judge.TopLevel(sys, judge.Foreground(sys, judge.WithoutCalledStores(sys, judge.HeadlineCandidates(sys))))
 	users := lists.Filter(top, needsIt)
-	return namesOf(users[:min(1, len(users))])
+	return judge.NamesOf(users[:min(1, len(users))])
 }
 
 // Contenders returns the targets whose downtime decides which service leads. It returns nil if no downtime does.
 func Contenders(sys *model.System, selected []string) []string {
-	headline := Choose(sys, selected)
-	targets := targetsNamed(sys, headline)
+	headline := judge.Choose(sys, selected)
+	targets := judge.TargetsNamed(sys, headline)
 	if len(targets) == 1 && (len(selected) > 0 || targets[0].Entry) {
 		return nil
 	}
 	var names []string
 	for _, q := range sys.Requirements {
 		name := sys.Targets[q.Target].Name
-		if IsSLO(sys, &q) && (len(selected) == 0 || slices.Contains(selected, name)) {
+		if judge.IsSLO(sys, &q) && (len(selected) == 0 || slices.Contains(selected, name)) {
 			names = append(names, name)
 		}
 	}
-	if len(headline) > FewServices && len(withRequirements(sys, targets)) == 0 {
+	if len(headline) > FewServices && len(judge.WithRequirements(sys, targets)) == 0 {
 		names = append(names, headline...)
 	}
 	names = lists.Unique(names)
@@ -162,7 +163,7 @@ func Contenders(sys *model.System, selected []string) []string {
 func areAlternatives(sys *model.System, headline []model.Target) bool {
 	isPublic := func(t model.Target) bool { return t.Public || t.Entry }
 	isSLOStatement := func(q model.Requirement) bool { return written.RequirementOf(q.Text).IsSLO }
-	return !slices.ContainsFunc(headline, isPublic) && !shareService(AsWritten(sys), headline) &&
+	return !slices.ContainsFunc(headline, isPublic) && !shareService(judge.AsWritten(sys), headline) &&
 		!slices.ContainsFunc(sys.Requirements, isSLOStatement)
 }
 

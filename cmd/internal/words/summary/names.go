@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
@@ -73,7 +74,7 @@ func NamesIn(systems ...*model.System) *Names {
 			if node := &sys.Nodes[i]; node.Name != "" && slices.Contains(groupKinds, node.Kind) {
 				n.isGroup[model.Unindexed(node.Name)] = true
 			}
-			if MayNotSwitch(sys.Nodes[i]) {
+			if judge.MayNotSwitch(sys.Nodes[i]) {
 				n.mayNotSwitch[model.Unindexed(sys.Nodes[i].Name)] = true
 			}
 		}

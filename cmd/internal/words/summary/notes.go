@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/shell"
@@ -15,7 +16,6 @@ import (
 const (
 	IndependenceCode = "N217" // a result with very many nines relies on failures being independent
 	MissingCallsCode = "N232" // an imported model lacks some dependencies
-	SimulatedCode    = "N226" // results were simulated because the solver has none
 )
 
 const (
@@ -78,7 +78,7 @@ func WorthActingOn(notes []model.Diagnostic, shown []Shown) []model.Diagnostic {
 			return true
 		case "N301", "N308": // they restate what a statement means
 			return true
-		case SimulatedCode, model.BoundsCode, model.EstimateCode: // they name a method, and the values show its error
+		case judge.SimulatedCode, model.BoundsCode, model.EstimateCode: // they name a method, and the values show its error
 			return !a.Unknown && !a.Bounded
 		}
 		return false
@@ -263,7 +263,7 @@ func rankOf(code string) int {
 	switch code {
 	case MissingCallsCode, IndependenceCode, model.NoAnswerCode:
 		return wrongResultRank
-	case model.BoundsCode, model.EstimateCode, model.SimplifiedCode, SimulatedCode:
+	case model.BoundsCode, model.EstimateCode, model.SimplifiedCode, judge.SimulatedCode:
 		return approximationRank
 	}
 	if model.IsAbsenceCode(code) {

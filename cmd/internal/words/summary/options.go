@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
@@ -55,14 +56,11 @@ func (o Option) Amount(m model.Measure) float64 {
 	return v.Value
 }
 
-// AtRisk is the status that a chart gives to a met requirement which the ranges of the params allow to be missed.
-const AtRisk model.Status = "at risk"
-
 // StatusVerb returns a verb such as "meets" or "may miss", and "" if there is no requirement.
 func StatusVerb(status model.Status) string {
 	return map[model.Status]string{
 		model.Pass:      "meets",
-		AtRisk:          "is at risk of missing",
+		judge.AtRisk:    "is at risk of missing",
 		model.Fail:      "misses",
 		model.Undecided: "may miss",
 	}[status]
@@ -100,7 +98,7 @@ func VerdictNotes(options []Option, status model.Status, maxNames int) []string 
 			values[text] = append(values[text], lists.WithoutEmpty(o.values[text])...)
 		}
 	}
-	lead := map[model.Status]string{model.Fail: "Missed", model.Undecided: "Undecided", AtRisk: "At risk"}[status]
+	lead := map[model.Status]string{model.Fail: "Missed", model.Undecided: "Undecided", judge.AtRisk: "At risk"}[status]
 	total := len(lists.UniqueBy(options, func(o Option) string { return o.Name }))
 	optionsOf := func(text string) string {
 		own := lists.Unique(names[text])
@@ -163,7 +161,7 @@ func CheapestOption(options []Option) int {
 	}
 	best := -1
 	for i, o := range options {
-		qualifies := (o.Status == model.Pass || o.Status == AtRisk || !hasGoal) && !o.MissesOthers()
+		qualifies := (o.Status == model.Pass || o.Status == judge.AtRisk || !hasGoal) && !o.MissesOthers()
 		if qualifies && (best < 0 || isBetter(o, options[best])) {
 			best = i
 		}
@@ -201,7 +199,7 @@ func CheapestFinding(options []Option, best int, service, currency string) strin
 	}
 	rivals := lists.Filter(options, func(o Option) bool { return o.Status == chosen.Status && !o.MissesOthers() })
 	text := fmt.Sprintf("%s %s %s, at %s", subject, verb, chosen.Name, chosen.CostText(currency))
-	if chosen.Status == AtRisk {
+	if chosen.Status == judge.AtRisk {
 		text += ", but it is at risk"
 	}
 	return text + "." + chosen.SameCost(rivals)

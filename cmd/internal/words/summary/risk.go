@@ -4,63 +4,24 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
-// UsualWindow is the length in seconds of the window of an SLO that gives none.
-const UsualWindow = 30 * 86400
-
-// A Risk says how often an availability SLO is missed in a window, and how often it pages.
-type Risk struct {
-	Target       model.Target
-	Allowed      float64       // the share of requests that may fail
-	Window       float64       // seconds
-	Requirements []string      // the texts of the requirements that state the SLO
-	Values       []model.Value // simulated; see model.WindowMiss
-	Obstacle     Obstacle      // why there are no values; "" if there are some
-	Subjects     []string      // the components that the obstacle is about
-}
-
-// An Obstacle is the reason why a Risk has no values.
-type Obstacle string
-
-const (
-	NoRepairTime  Obstacle = "no_repair_time"
-	NeverRepaired Obstacle = "never_repaired"
-	TooFewWindows Obstacle = "too_few_windows" // in a short simulation
-	NotSimulated  Obstacle = "not_simulated"   // the simulation failed, was stopped, or would take too long
-)
-
-// Name returns the name of the result of r, such as "shop at 99.9%" or "shop at 99.9% in 7d".
-func (r *Risk) Name() string {
-	const digits = 12 // all but the rounding errors
-	name := r.Target.Name + " at " + strconv.FormatFloat(100-100*r.Allowed, 'g', digits, 64) + "%"
-	if r.Window != UsualWindow {
-		name += " in " + quantity.Literal(r.Window)
-	}
-	return name
-}
-
-// Result returns the values of r as a result of their own.
-func (r *Risk) Result() model.Result {
-	return model.Result{Target: model.Target{Name: r.Name(), Kind: r.Target.Kind}, Values: r.Values}
-}
-
 // notableUnpaged is the least share of the error budget that burns with no page which a brief output mentions.
 const notableUnpaged = 0.01
 
-// Lines returns the lines to show below the SLO. They say themselves that they are simulated and how precise they are;
+// RiskLines returns the lines to show below the SLO. They say themselves that they are simulated and how precise they are;
 // see WindowShare. If the verdict on the SLO already shows a simulated share of windows, set showsWindows to leave out a
 // second estimate.
-func (r *Risk) Lines(detail quantity.Detail, showsWindows bool) []string {
+func RiskLines(r *judge.Risk, detail quantity.Detail, showsWindows bool) []string {
 	result := r.Result()
 	missed, known := result.Find(model.WindowMiss)
 	if !known {
-		return []string{"missed windows and pages " + r.obstacleText()}
+		return []string{"missed windows and pages " + obstacleText(r)}
 	}
 	if missed.Simplified {
 		return []string{"missed windows and pages are unknown, because " + missed.Note}
@@ -72,8 +33,8 @@ func (r *Risk) Lines(detail quantity.Detail, showsWindows bool) []string {
 	return lines
 }
 
-// Brief returns the phrase that a summary adds to the verdict on the SLO. It is "" if the missed windows are unknown.
-func (r *Risk) Brief() string {
+// BriefRisk returns the phrase that a summary adds to the verdict on the SLO. It is "" if the missed windows are unknown.
+func BriefRisk(r *judge.Risk) string {
 	result := r.Result()
 	if missed, known := result.Find(model.WindowMiss); known && !missed.Simplified {
 		return MissedWindows(missed, quantity.Brief)
@@ -104,14 +65,14 @@ func pageLines(result *model.Result, detail quantity.Detail) []string {
 }
 
 // obstacleText completes the sentence "missed windows and pages ...".
-func (r *Risk) obstacleText() string {
+func obstacleText(r *judge.Risk) string {
 	const listed = 2
 	switch r.Obstacle {
-	case NoRepairTime:
+	case judge.NoRepairTime:
 		return "need a `repair` time for " + lists.Join(r.Subjects, listed)
-	case NeverRepaired:
+	case judge.NeverRepaired:
 		return "do not apply without a repair of " + lists.Join(r.Subjects, listed)
-	case TooFewWindows:
+	case judge.TooFewWindows:
 		return "need `nines simulate --window " + quantity.Literal(r.Window) + "`"
 	}
 	return "could not be simulated"
@@ -133,7 +94,7 @@ func MissedWindows(v model.Value, detail quantity.Detail) string {
 	}
 	windows := quantity.Period(v.At) + " windows"
 	switch v.At {
-	case UsualWindow, model.Month:
+	case judge.UsualWindow, model.Month:
 		windows = "months"
 	case model.Year:
 		windows = "years"

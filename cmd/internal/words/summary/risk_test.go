@@ -3,6 +3,7 @@ package summary
 import (
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
@@ -20,7 +21,7 @@ func TestMissedWindows(t *testing.T) {
 		{0.00705, 0.009, 0.0125, quantity.Brief, "0.70 to 1.3"},
 		{0.38, 0.39, 0.4, quantity.Brief, "about 39"},
 	} {
-		v := model.Value{Method: model.Simulated, At: UsualWindow, Bounded: true, Low: c.low, Value: c.value, High: c.high}
+		v := model.Value{Method: model.Simulated, At: judge.UsualWindow, Bounded: true, Low: c.low, Value: c.value, High: c.high}
 		if got, want := MissedWindows(v, c.detail), "missed in "+c.want+" % of months"; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
@@ -45,10 +46,10 @@ type Story struct {
 // results should include those of the [Contenders].
 func NewStory(sys *model.System, selected []string, results []model.Result, verdicts []model.Verdict) Story {
 	s := Story{System: sys, Verdicts: slices.Clone(verdicts), results: results}
-	s.Headline = Choose(sys, selected)
+	s.Headline = judge.Choose(sys, selected)
 	s.Displayed = Displayed(sys, selected)
 	ranks := s.serviceRanks(selected)
-	s.Services = namesOf(targetsNamed(sys, slices.Collect(maps.Keys(ranks))))
+	s.Services = judge.NamesOf(judge.TargetsNamed(sys, slices.Collect(maps.Keys(ranks))))
 	slices.SortStableFunc(s.Services, func(a, b string) int { return ranks[a].compare(ranks[b]) })
 	if len(s.Services) == 0 {
 		return s
@@ -56,7 +57,7 @@ func NewStory(sys *model.System, selected []string, results []model.Result, verd
 	s.Lead = s.Services[0]
 	if len(s.Headline) > 1 {
 		missesNothing := ranks[s.Lead].standing > dependencyMisses
-		s.Compares = len(selected) > 0 || missesNothing && areAlternatives(sys, targetsNamed(sys, s.Headline))
+		s.Compares = len(selected) > 0 || missesNothing && areAlternatives(sys, judge.TargetsNamed(sys, s.Headline))
 	}
 	place := func(v model.Verdict) int { return slices.Index(s.Services, s.ServiceOf(v.Requirement)) }
 	slices.SortStableFunc(s.Verdicts, func(a, b model.Verdict) int {
@@ -89,7 +90,7 @@ func (s Story) Missed() []model.Verdict {
 
 // About returns s with only the verdicts on the named service and its views.
 func (s Story) About(service string) Story {
-	s.Verdicts = lists.Filter(s.Verdicts, func(v model.Verdict) bool { return appliesTo(s.System, v.Requirement, service) })
+	s.Verdicts = lists.Filter(s.Verdicts, func(v model.Verdict) bool { return judge.AppliesTo(s.System, v.Requirement, service) })
 	return s
 }
 
@@ -104,7 +105,7 @@ func (s Story) Status() model.Status {
 // UnmetSLO returns the target of the first SLO that is missed or undecided, or "" if there is none.
 func (s Story) UnmetSLO() string {
 	for _, v := range s.Verdicts {
-		if v.Status != model.Pass && IsSLO(s.System, v.Requirement) {
+		if v.Status != model.Pass && judge.IsSLO(s.System, v.Requirement) {
 			return s.System.Targets[v.Requirement.Target].Name
 		}
 	}
@@ -115,7 +116,7 @@ func (s Story) UnmetSLO() string {
 // outages and the failures to survive.
 func (s Story) LacksTables(q *model.Requirement) bool {
 	isAboutSurvival := q.Survives != nil && !q.IsObjective()
-	return !IsSLO(s.System, q) && !FocusOn(q).IsSet() && !isAboutSurvival
+	return !judge.IsSLO(s.System, q) && !judge.FocusOn(q).IsSet() && !isAboutSurvival
 }
 
 // IsBesideDowntime reports whether requirements are missed, and less downtime would help none of them.
@@ -142,7 +143,7 @@ func (s Story) dependsOnDowntime(v model.Verdict) bool {
 			return true
 		}
 		failed, known := r.Find(model.Unavailability)
-		return !known || failed.Value >= LargeShare*(v.Value.Complement.Value-q.Bound.Q)
+		return !known || failed.Value >= judge.LargeShare*(v.Value.Complement.Value-q.Bound.Q)
 	}
 	return !q.Measure.OfData() && !q.IsAboutLoss()
 }
@@ -153,7 +154,7 @@ const SLOGoal = "SLO"
 // Goal returns the noun for the requirements in a sentence such as "shop meets its SLO".
 func (s Story) Goal() string {
 	switch {
-	case !slices.ContainsFunc(s.Verdicts, func(v model.Verdict) bool { return !IsSLO(s.System, v.Requirement) }):
+	case !slices.ContainsFunc(s.Verdicts, func(v model.Verdict) bool { return !judge.IsSLO(s.System, v.Requirement) }):
 		return SLOGoal
 	case len(s.Verdicts) == 1:
 		return "requirement"
@@ -167,7 +168,7 @@ func (s Story) ServiceOf(q *model.Requirement) string {
 	if slices.Contains(s.Headline, t.Name) {
 		return t.Name
 	}
-	return cmp.Or(ViewOf(s.System, t), t.Name)
+	return cmp.Or(judge.ViewOf(s.System, t), t.Name)
 }
 
 // TextOf returns the [RequirementText] of q.

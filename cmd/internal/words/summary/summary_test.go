@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
@@ -45,7 +46,7 @@ func TestChoose(t *testing.T) {
 	} {
 		sys := load(t, parts+c.text)
 		selected := strings.Fields(c.selected)
-		if got := strings.Join(summary.Choose(sys, selected), " "); got != c.want {
+		if got := strings.Join(judge.Choose(sys, selected), " "); got != c.want {
 			t.Errorf("%s: Choose gives %q, want %q", c.name, got, c.want)
 		}
 		if got := summary.NewStory(sys, selected, nil, nil).Lead; got != c.first {
@@ -136,31 +137,6 @@ func TestErrorBudget(t *testing.T) {
 		if got, _ := summary.ErrorBudget(c.value, 1000); got != c.want {
 			t.Errorf("%+v: got %q, want %q", c.value, got, c.want)
 		}
-	}
-}
-
-// TestMainCauses checks that equal replicas share a row and that causes below 1 % go into the rest.
-func TestMainCauses(t *testing.T) {
-	cause := func(name, kind string, share float64) model.Cost {
-		return model.Cost{Name: name, Cause: kind, Share: share}
-	}
-	causes := []model.Cost{
-		cause("db"+model.DetectionSuffix, "component", 0.5),
-		cause("api", "deploys", 0.288),
-		cause("web[1]", "component", 0.1),
-		cause("web[2]", "component", 0.1),
-		cause("dns", "component", 0.007),
-		cause("cdn", "component", 0.003),
-		cause("mail", "component", 0.002),
-	}
-	rows, rest := summary.MainCauses(causes, summary.MaxCauses)
-	var labels []string
-	for _, row := range rows {
-		labels = append(labels, row.Label()+" "+summary.Percent(row.Share))
-	}
-	want := []string{"db (detection time) 50.0 %", "api (bad deploys) 28.8 %", "web x 2 20.0 %"}
-	if !slices.Equal(labels, want) || summary.Percent(rest.Share) != "1.2 %" {
-		t.Errorf("got %q and a rest of %v, want %q and 0.012", labels, rest.Share, want)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -51,7 +52,7 @@ func WithUnseenReplicas(sys *model.System, r model.Result) []model.Cost {
 
 // possibleCauses returns the failures, detection times and failovers on which the named target may depend.
 func possibleCauses(sys *model.System, target string) (events []model.Event) {
-	for _, t := range targetsNamed(sys, []string{target}) {
+	for _, t := range judge.TargetsNamed(sys, []string{target}) {
 		for _, part := range sys.PartsBehind(t.Node) {
 			e := sys.PartEvent(part)
 			events = append(events, e, model.Event{Name: e.Name + model.DetectionSuffix, Cause: e.Cause})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -31,7 +32,7 @@ func TestCauseCountsReplicasOfModel(t *testing.T) {
 		for _, name := range []string{"pod[1]", "pod[3]"} {
 			r.Budget = append(r.Budget, model.Cost{Name: name + test.suffix, Cause: "component", Share: 0.5, Down: 10, Low: low, High: 30})
 		}
-		rows, _ := summary.Causes(summary.ShownCauses(sys, r), true)
+		rows, _ := judge.Causes(summary.ShownCauses(sys, r), true)
 		if got := summary.NamesIn(sys).Cause(rows[0]); got != want || rows[0].Down != 20 {
 			t.Errorf("with a lower bound of %g: got %q with %g s, want %q with 20 s", low, got, rows[0].Down, want)
 		}
@@ -57,7 +58,7 @@ func TestCauseCountsModesAndFailoversOfModel(t *testing.T) {
 		{Name: "db[3]", Cause: "takeover", Share: 0.06, Down: 6, High: 20},
 	}}
 	r.Budget = summary.WithUnseenReplicas(sys, r) // A report stores these.
-	rows, _ := summary.Causes(summary.ShownCauses(sys, r), true)
+	rows, _ := judge.Causes(summary.ShownCauses(sys, r), true)
 	var got []string
 	for _, row := range rows {
 		got = append(got, fmt.Sprintf("%s: %.6g s", summary.NamesIn(sys).Cause(row), row.Down))

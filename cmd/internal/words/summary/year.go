@@ -1,12 +1,15 @@
 package summary
 
-import "nines/model"
+import (
+	"nines/cmd/internal/judge"
+	"nines/model"
+)
 
 // A simulated year is twelve windows of the usual length.
 const (
 	YearMonths = 12
 	MonthDays  = 30
-	YearLength = YearMonths * UsualWindow // seconds
+	YearLength = YearMonths * judge.UsualWindow // seconds
 )
 
 // A Year is a typical one of several simulated years of a service. Its downtimes are in seconds, and are weighted by the

@@ -5,13 +5,12 @@ import (
 
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/report"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
 // A focusChange is the change of a measure of outages, such as the MTTF.
 type focusChange struct {
-	summary.Focus
+	judge.Focus
 	was, is model.Value
 	name    string // of the service, or of its view that the limit is about
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/verdict"
@@ -310,12 +311,12 @@ func (d *Diff) changeText(c *resultChange, t trend, width int) []string {
 		was, is = d.cellText(c.Before, model.Availability), d.cellText(c.After, model.Availability)
 	case focused != nil:
 		name = focused.name
-		change = focused.Change(t == worse)
+		change = summary.MeasureChange(focused.Focus, t == worse)
 		was, is = report.DetailOf(d.Complete).InProse(focused.was), report.DetailOf(d.Complete).InProse(focused.is)
 	case m == model.Unavailability:
 		change = pick("more", "less") + " likely to fail"
 	case m == model.Reliability:
-		change = summary.Focus{Measure: m}.Change(t == worse)
+		change = summary.MeasureChange(judge.Focus{Measure: m}, t == worse)
 	case m == model.Durability || c.isRedefined(model.Downtime):
 		change = pick("lower ", "higher ") + string(m)
 	default:

@@ -5,6 +5,7 @@ import (
 	"math"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
@@ -148,7 +149,7 @@ func happeningText(h *happening) string {
 	if h.Cause == model.DeploysCause {
 		return "a bad deploy of " + safe.Text(h.Name) + " " + h.What
 	}
-	return safe.Text(summary.NamesIn().Cause(summary.Cause{Cost: model.Cost{Name: h.Name, Cause: h.Cause}})) + " " + h.What
+	return safe.Text(summary.NamesIn().Cause(judge.Cause{Cost: model.Cost{Name: h.Name, Cause: h.Cause}})) + " " + h.What
 }
 
 // outageBegins is the text for an effect that starts an outage.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/verdict"
@@ -25,7 +26,7 @@ const (
 	minUntried    = 0.01 // fixes that were not calculated are mentioned if they could save this share of the downtime
 )
 
-// fixesTable returns the table of the fixes that are worth reading, in the order of summary.CompareFixes.
+// fixesTable returns the table of the fixes that are worth reading, in the order of judge.CompareFixes.
 // With --all, its length is not limited. Fixes with the same effect share a row. Sentences below the table mention
 // assumptions, and the fixes that are harmful, within the noise of a simulation, or not calculated. If there is no fix
 // to list, the table has only sentences. Without --all, that is also so if the fixes are for another problem than the
@@ -60,16 +61,16 @@ func (v TargetView) FixesAndRemarks(planned []model.Improvement) (t layout.Block
 	if v.InProbabilities() { // a fault tree or a mission, which has no downtime per year
 		t.Head = []string{"FIX", "SAVES", "SHARE", "TIMES SAFER", "IF PERFECT"}
 	} else if v.focused != nil {
-		t.Head = []string{"FIX", "", "PREVENTS", v.focused.Focus.AfterHead(), ""}
+		t.Head = []string{"FIX", "", "PREVENTS", summary.AfterHead(v.focused.Focus), ""}
 	}
 	indent := ""
 	for i, alike := range fixes.helpful {
 		fix := alike[0]
 		previous := fixes.helpful[max(0, i-1)][0]
-		startsGroup := i == 0 || summary.GroupOf(fix) != summary.GroupOf(previous)
+		startsGroup := i == 0 || judge.GroupOf(fix) != judge.GroupOf(previous)
 		// Without a heading, the fix would seem to be out of order, or to belong to the heading above.
-		if startsGroup && (summary.IsFallback(fix) || fix.Saved > previous.Saved || indent != "") {
-			t.Rows = append(t.Rows, []string{summary.GroupOf(fix).Heading(), "", "", "", ""})
+		if startsGroup && (judge.IsFallback(fix) || fix.Saved > previous.Saved || indent != "") {
+			t.Rows = append(t.Rows, []string{summary.FixHeading(judge.GroupOf(fix)), "", "", "", ""})
 			indent = "  "
 		}
 		action := v.actionText(alike) + unlikePlan(fix, planned)
@@ -121,7 +122,7 @@ func (v TargetView) missedText() string {
 // component.
 func (v TargetView) effectCells(fix model.Improvement) []string {
 	if v.focused != nil {
-		return []string{"", v.focused.SavingText(fix), summary.AfterText(*fix.Value), ""}
+		return []string{"", summary.SavingText(v.focused, fix), summary.AfterText(*fix.Value), ""}
 	}
 	share := v.savedShare(fix)
 	return []string{v.effectText(fix, share), v.effectShare(fix, share), v.gainText(fix), v.ifPerfect(fix)}
@@ -135,9 +136,9 @@ type classifiedFixes struct {
 }
 
 // classifyFixes sorts the fixes of the service by their effect. It drops those that change the downtime by less than
-// summary.LeastSaving. Without --all, it drops the harmful fixes, and keeps the helpful ones that summary.Listed selects.
+// judge.LeastSaving. Without --all, it drops the harmful fixes, and keeps the helpful ones that judge.Listed selects.
 func (v TargetView) classifyFixes() classifiedFixes {
-	least := summary.LeastSaving
+	least := judge.LeastSaving
 	if v.FaultTree {
 		least = minGain
 	}
@@ -152,15 +153,15 @@ func (v TargetView) classifyFixes() classifiedFixes {
 			if reason := summary.HarmReason(v.System, fix); reason != "" {
 				fixes.harmful = append(fixes.harmful, v.actionText(alike)+v.harmText(fix, -share)+". "+reason)
 			}
-		case share >= least && !summary.IsOverkill(v.Explanation, fix):
+		case share >= least && !judge.IsOverkill(v.Explanation, fix):
 			helpful = append(helpful, alike)
 		}
 	}
-	limit := summary.MaxFixes
+	limit := judge.MaxFixes
 	if v.Complete { // set by --all
 		limit = len(helpful)
 	}
-	fixes.helpful = summary.Listed(v.Explanation, helpful, limit)
+	fixes.helpful = judge.Listed(v.Explanation, helpful, limit)
 	return fixes
 }
 
@@ -171,7 +172,7 @@ func (v TargetView) unfixedCauses(listed [][]model.Improvement) []summary.Unfixe
 	}
 	fixes := slices.Concat(listed...)
 	isCovered := func(fix model.Improvement) bool { return summary.RepeatsFallback(v.System, fixes, fix) }
-	unfixed := v.Loss().Unfixed(v.System, append(lists.Filter(v.Improvements, isCovered), fixes...), v.Stopped)
+	unfixed := summary.UnfixedOfLoss(v.Loss(), v.System, append(lists.Filter(v.Improvements, isCovered), fixes...), v.Stopped)
 	for _, f := range summary.FailoversOf(v.System, v.Result) { // Its triggers have no rows, and its own fixes count.
 		unfixed = slices.DeleteFunc(unfixed, func(u summary.Unfixed) bool {
 			isForStandby := func(fix model.Improvement) bool { return fix.Subject.Name == f.Standby.Name }
@@ -238,7 +239,7 @@ func (v TargetView) unlistedFixes(fixes classifiedFixes) []string {
 func (v TargetView) scenarioText(s model.Improvement) string {
 	effect := "saves " + v.effectText(s, v.savedShare(s)) + " per year"
 	if v.focused != nil {
-		effect = "takes the " + v.focused.Focus.Called() + " to " + summary.AfterText(*s.Value)
+		effect = "takes the " + summary.MeasureName(v.focused.Focus) + " to " + summary.AfterText(*s.Value)
 	}
 	return `Better still, your scenario "` + safe.Text(s.Subject.Name) + `" ` + effect + "."
 }
@@ -336,7 +337,7 @@ func (v TargetView) noFixesReason() string {
 	case slices.ContainsFunc(v.Improvements, model.Improvement.WithinNoise):
 		return "No fix clearly helps."
 	case math.IsNaN(v.Down) && v.focused != nil:
-		return "Fixes were not calculated, because the " + v.focused.Focus.Called() + " is unknown."
+		return "Fixes were not calculated, because the " + summary.MeasureName(v.focused.Focus) + " is unknown."
 	case math.IsNaN(v.Down): // the probability of being down is unknown
 		return "Fixes were not calculated, because some failure rates change with age."
 	case v.Stopped: // by an interrupt or the time limit
@@ -351,7 +352,7 @@ func (v TargetView) noFixesReason() string {
 // the downtime.
 func (v TargetView) harmText(i model.Improvement, share float64) string {
 	if v.focused != nil {
-		return ", which takes the " + v.focused.Focus.Called() + " to " + summary.AfterText(*i.Value)
+		return ", which takes the " + summary.MeasureName(v.focused.Focus) + " to " + summary.AfterText(*i.Value)
 	}
 	amount := v.effectText(i, share)
 	switch {
@@ -440,7 +441,7 @@ func WarningsOf(fixes []model.Improvement) (warnings []string) {
 
 // savedShare returns the share of the unavailability that a fix saves. It is negative for a harmful fix.
 func (v TargetView) savedShare(fix model.Improvement) float64 {
-	return min(1, summary.SavedShare(v.Explanation, fix)) // The total may be simulated, and a little too low.
+	return min(1, judge.SavedShare(v.Explanation, fix)) // The total may be simulated, and a little too low.
 }
 
 // groupImprovements returns the improvements to list. Consecutive ones of the same kind and effect form a group.
@@ -452,7 +453,7 @@ func (v TargetView) groupImprovements() [][]model.Improvement {
 			continue
 		}
 		last := len(groups) - 1
-		if last >= 0 && summary.ShareRow(groups[last][0], i) {
+		if last >= 0 && judge.ShareRow(groups[last][0], i) {
 			groups[last] = append(groups[last], i)
 		} else {
 			groups = append(groups, []model.Improvement{i})

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
@@ -39,7 +40,7 @@ func (v TargetView) Causes() layout.Block {
 	} else {
 		t = v.singlePointTable()
 	}
-	t.Footnotes = append(t.Footnotes, lists.WithoutEmpty(v.SinglePointsRemark(), v.Loss().Remark())...)
+	t.Footnotes = append(t.Footnotes, lists.WithoutEmpty(v.SinglePointsRemark(), summary.SharesRemark(v.Loss()))...)
 	return t
 }
 
@@ -52,14 +53,14 @@ func (v TargetView) dividedCauses() layout.Block {
 		Head:  []string{"CAUSE", v.downHead(), IntervalHead, "SHARE", "OUTAGES/YEAR", "IMPACT", "ORIGIN", ""},
 	}
 	// rest adds up the causes that are too small or too many to list. Each row can also add up several causes.
-	rows, rest := summary.Causes(v.Budget, v.Each)
+	rows, rest := judge.Causes(v.Budget, v.Each)
 	unmarked := "" // aligns the labels without a mark with those that have one
 	if summary.SinglePoints(v.Explanation) != nil {
 		unmarked = "  "
 	}
 	anySingle := false
 	// The IMPACT column is filled only if some single point of failure makes fewer than all requests fail.
-	anyPartial := slices.ContainsFunc(rows, func(c summary.Cause) bool {
+	anyPartial := slices.ContainsFunc(rows, func(c judge.Cause) bool {
 		failing, single := v.failsAlone(c)
 		return single && partialShare(failing) != ""
 	})
@@ -80,7 +81,7 @@ func (v TargetView) dividedCauses() layout.Block {
 		}
 		interval := ""
 		if v.Complete && v.focused == nil { // Complete is set by --all
-			interval = c.Interval()
+			interval = summary.CauseInterval(c)
 			if v.Target.Kind == model.ServiceTarget {
 				origin = report.OriginOf(c)
 			}
@@ -104,7 +105,7 @@ func (v TargetView) dividedCauses() layout.Block {
 		t.Bars = append(t.Bars, rest.Share/largest)
 	}
 	if v.focused != nil || !v.InProbabilities() && (v.totalDowntime().Method != model.Exact || rows[0].Simulated()) {
-		amounts := v.Loss().Tabulate(append(slices.Clone(rows), rest))
+		amounts := summary.TabulateLoss(v.Loss(), append(slices.Clone(rows), rest))
 		for i, row := range t.Rows {
 			row[1] = amounts.Amounts[i] // by the interval of each simulated cause
 			row[3] = amounts.Shares[i]
@@ -114,7 +115,7 @@ func (v TargetView) dividedCauses() layout.Block {
 	if v.InProbabilities() {
 		return t.WithInlineCaption("Causes of failure")
 	}
-	return t.WithInlineCaption(v.Loss().Heading(""))
+	return t.WithInlineCaption(summary.CausesHeading(v.Loss(), ""))
 }
 
 // waitSentences says how much of the downtime is spent waiting for each standby of services to fail over. It leaves out
@@ -124,9 +125,9 @@ func (v TargetView) waitSentences() []string {
 	var lines []string
 	for _, copies := range lists.Group(v.Waits, func(wait model.Cost) string { return model.Unindexed(wait.Name) }) {
 		hasRow := slices.ContainsFunc(v.Budget, func(c model.Cost) bool {
-			return c.Name == copies[0].Name && summary.TopTrigger(c) != "" && summary.IsCloseTo(c.Share, copies[0].Share)
+			return c.Name == copies[0].Name && summary.TopTrigger(c) != "" && judge.IsCloseTo(c.Share, copies[0].Share)
 		})
-		if share := summary.Subtotal(copies).Share; share >= minShare && !hasRow {
+		if share := judge.Subtotal(copies).Share; share >= minShare && !hasRow {
 			lines = append(lines, fmt.Sprintf("%s of the total is spent waiting for %s.",
 				v.ShareText(share), safe.Text(v.Names().WaitFor(copies))))
 		}
@@ -154,7 +155,7 @@ func causeFootnotes(anySingle, anyPartial bool, unlisted []string) []string {
 }
 
 // placeOf returns the line that declares a cause, or "" if the causes that c sums up are on different lines.
-func (v TargetView) placeOf(c summary.Cause) string {
+func (v TargetView) placeOf(c judge.Cause) string {
 	pos := v.positionOf(c.Cost)
 	if slices.ContainsFunc(c.Entries, func(entry model.Cost) bool { return v.positionOf(entry).Line != pos.Line }) {
 		return ""
@@ -183,7 +184,7 @@ func (v TargetView) positionOf(cause model.Cost) model.Pos {
 
 // unlistedSinglePoints returns the labels of the service's single points of failure that none of the given rows of
 // causes marks.
-func (v TargetView) unlistedSinglePoints(rows []summary.Cause) []string {
+func (v TargetView) unlistedSinglePoints(rows []judge.Cause) []string {
 	listed := map[causeKey]bool{}
 	for _, c := range rows {
 		if _, isMarked := v.failsAlone(c); !isMarked {
@@ -209,13 +210,13 @@ func (v TargetView) unlistedSinglePoints(rows []summary.Cause) []string {
 }
 
 // singlePointTable lists the single points of failure, each with the downtime that it would cause on its own.
-// A long list is cut to summary.MaxCauses rows; see shortensList.
+// A long list is cut to judge.MaxCauses rows; see shortensList.
 func (v TargetView) singlePointTable() layout.Block {
 	t := layout.Block{Align: "lrrl", Head: []string{"CAUSE", v.downHead(), "IMPACT", ""}}
 	all := summary.SinglePoints(v.Explanation)
 	listed := all
 	if v.shortensList(len(listed)) {
-		listed = listed[:summary.MaxCauses]
+		listed = listed[:judge.MaxCauses]
 		t.Footnotes = append(t.Footnotes, fmt.Sprintf("and %d more", len(all)-len(listed)))
 	}
 	anyPartial := slices.ContainsFunc(listed, func(s model.Single) bool { return partialShare(s.Failing) != "" })
@@ -233,10 +234,10 @@ func (v TargetView) singlePointTable() layout.Block {
 	return t.WithInlineCaption("Single points of failure")
 }
 
-// shortensList reports whether a list of n causes is cut to summary.MaxCauses rows. It is never cut with --all, or if
+// shortensList reports whether a list of n causes is cut to judge.MaxCauses rows. It is never cut with --all, or if
 // the user asked to see each cause. One extra row is allowed, because "and 1 more" would take the same room.
 func (v TargetView) shortensList(n int) bool {
-	return !v.Complete && !v.Each && n > summary.MaxCauses+1
+	return !v.Complete && !v.Each && n > judge.MaxCauses+1
 }
 
 // SinglePointsRemark returns a remark on the single points of failure, or "" if none is needed. The remark says that
@@ -281,7 +282,7 @@ func (v TargetView) alwaysDown() bool {
 
 // failsAlone reports whether each of the causes that c sums up is a single point of failure. If so, share is the
 // largest share of requests that one of them makes fail.
-func (v TargetView) failsAlone(c summary.Cause) (share float64, single bool) {
+func (v TargetView) failsAlone(c judge.Cause) (share float64, single bool) {
 	count, share := summary.CountSinglePoints(v.Explanation, c.Entries...)
 	return share, count == len(c.Entries)
 }
@@ -297,8 +298,8 @@ func (v TargetView) OutageCauses() layout.Block {
 	t := layout.Block{Align: "lrr", Head: []string{"CAUSE", "STARTS", "ENDS"}}
 	causes := report.OutageCauses(v.Spread)
 	if v.shortensList(len(causes)) {
-		t.Footnotes = append(t.Footnotes, fmt.Sprintf("and %d more (--all lists them)", len(causes)-summary.MaxCauses))
-		causes = causes[:summary.MaxCauses]
+		t.Footnotes = append(t.Footnotes, fmt.Sprintf("and %d more (--all lists them)", len(causes)-judge.MaxCauses))
+		causes = causes[:judge.MaxCauses]
 	}
 	for _, c := range causes {
 		t.Rows = append(t.Rows, []string{v.EventLabel(c.Event), c.Begins, c.Ends})

@@ -10,6 +10,7 @@ import (
 
 	"gonum.org/v1/gonum/mathext"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/quantity"
@@ -43,7 +44,7 @@ func (v TargetView) JointCutSets() layout.Block {
 
 // repeatsOnlyCause reports whether the service has one row of causes, and groups has one row for replicas of that cause.
 func (v TargetView) repeatsOnlyCause(groups []cutGroup) bool {
-	rows, rest := summary.Causes(v.OfLoss().Budget, v.Each)
+	rows, rest := judge.Causes(v.OfLoss().Budget, v.Each)
 	return len(rows) == 1 && rest.Entries == nil && len(groups) == 1 && groups[0].array != ""
 }
 
@@ -333,7 +334,7 @@ func newCutGroup(r *report.Report, c model.Cut) cutGroup {
 	counts := map[string]int{}
 	for _, e := range c.Events {
 		// GroupName replaces the name of a replica with the name of its array.
-		e.Name = summary.GroupName(e.Name, e.Cause)
+		e.Name = judge.GroupName(e.Name, e.Cause)
 		name := r.EventLabel(e)
 		counts[name]++
 		if counts[name] == 1 {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/verdict"
@@ -34,7 +35,7 @@ type Explained struct {
 	IsEditable   bool            // the model is in the nines language
 	Story        summary.Story
 
-	Focuses map[string]*summary.Focused // by service, for those whose causes and fixes are not about the downtime
+	Focuses map[string]*judge.Focused // by service, for those whose causes and fixes are not about the downtime
 }
 
 // Limits on the lists in a text.
@@ -156,15 +157,15 @@ func (r *Explained) unmet() (_ layout.Block, values []summary.Shown) {
 func (v TargetView) derivedValues() []summary.Shown {
 	var values []summary.Shown
 	if v = v.OfLoss(); v.focused != nil {
-		rows, rest := summary.Causes(v.Budget, v.Each)
-		values = v.focused.Tabulate(append(rows, rest)).Shown
+		rows, rest := judge.Causes(v.Budget, v.Each)
+		values = summary.TabulateLoss(v.focused, append(rows, rest)).Shown
 		for _, alike := range v.classifyFixes().helpful {
 			values = append(values, summary.Shown{Value: *alike[0].Value, Derived: true})
 		}
 		return values
 	}
 	if v.hasDerivedValues() {
-		rows, rest := summary.Causes(v.Budget, v.Each)
+		rows, rest := judge.Causes(v.Budget, v.Each)
 		rows = append(rows, rest)
 		values = append(summary.Tabulate(rows, v.totalDowntime()).Shown, summary.DerivedFrom(v.amountSource()))
 		values = append(values, v.OutsideServices().Shown...)
@@ -254,7 +255,7 @@ func (r *Explained) isRelevant(d model.Diagnostic, hidden []model.Target) bool {
 	case model.NoRecurrence.Code(), model.ComplexDeploys.Code(), model.MayNeverFail.Code():
 		// These say why a measure has no value. NotesAbout adds them again if the summary lacks such a value.
 		return false
-	case summary.SimulatedCode: // it matters only if a shown service was simulated
+	case judge.SimulatedCode: // it matters only if a shown service was simulated
 		return slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool { return isSimulatedExplanation(&x) })
 	case summary.IndependenceCode: // a result rests on independent failures; keep this even for a hidden service
 		return true
@@ -361,7 +362,7 @@ func (v TargetView) blocks() []layout.Block {
 func (v TargetView) SummaryBlock() layout.Block {
 	s := v.describe()
 	t := report.SummaryBlock(s, v.Diagnostics)
-	if !summary.HasMission(v.System) {
+	if !judge.HasMission(v.System) {
 		t.Footnotes = v.DefaultMission(s, v.Result)
 	}
 	return t
@@ -375,7 +376,7 @@ func (v TargetView) SummaryBlock() layout.Block {
 //     If the user or the model names that mission, the summary is complete.
 func (v TargetView) describe() summary.Summary {
 	service := summary.Service{Result: v.Result}
-	options := summary.Options{Timed: v.Timed || summary.HasMission(v.System), Detail: v.Detail()}
+	options := summary.Options{Timed: v.Timed || judge.HasMission(v.System), Detail: v.Detail()}
 	if len(v.System.Nodes) > 0 { // Describe needs the dependency graph
 		service = summary.Describe(v.System, v.Result)
 	}
@@ -507,7 +508,7 @@ func shareIfKnown(p model.Prob) string {
 
 // downText formats p, a probability of being down, as a time per year. For a fault tree or a mission, it formats p as
 // a probability. It returns "" if p is unknown, if v is about another loss, or if the total downtime is known too
-// imprecisely (see [summary.Cause.Amounts]).
+// imprecisely (see [summary.CauseAmounts]).
 func (v TargetView) downText(p float64) string {
 	switch {
 	case v.focused != nil:
@@ -516,7 +517,7 @@ func (v TargetView) downText(p float64) string {
 		return v.probabilityText(p)
 	}
 	// Borrow the formatting of a cause of downtime. Amounts returns its time and its share.
-	text, _ := summary.Cause{Cost: model.Cost{Down: p * v.Target.Year()}}.Amounts(v.amountSource())
+	text, _ := summary.CauseAmounts(judge.Cause{Cost: model.Cost{Down: p * v.Target.Year()}}, v.amountSource())
 	return text
 }
 
@@ -529,7 +530,7 @@ func (v TargetView) ShareText(share float64) string {
 		return summary.Percent(share)
 	}
 	// Down is only a placeholder, because the time that Amounts returns is not used.
-	_, text := summary.Cause{Cost: model.Cost{Share: share, Down: 1}}.Amounts(v.amountSource())
+	_, text := summary.CauseAmounts(judge.Cause{Cost: model.Cost{Share: share, Down: 1}}, v.amountSource())
 	return text
 }
 
@@ -538,7 +539,7 @@ func (v TargetView) downHead() string {
 	if v.InProbabilities() {
 		return "PROBABILITY"
 	}
-	return v.Loss().Focus.AmountHead()
+	return summary.AmountHead(v.Loss().Focus)
 }
 
 // eventLabels returns the names of events for people, safe to print.

@@ -1,6 +1,7 @@
 package explained
 
 import (
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -15,14 +16,14 @@ type causeKey struct{ name, kind string }
 // outagesStarted returns the share of all outages that each row starts. It is 0 if the row only prolongs outages, or if
 // the share is unknown. The result is nil unless the shares give a true picture. For example, the outages of a failover
 // count for the failures that start it, so its row lacks them.
-func (v TargetView) outagesStarted(rows []summary.Cause) (shares []float64) {
+func (v TargetView) outagesStarted(rows []judge.Cause) (shares []float64) {
 	const most = 0.8
 	index := v.indexStarters()
 	listed := 0.0
 	hasBlank := false
 	for _, c := range rows {
 		share := index.shareOf(c)
-		if share == 0 && c.Cost.Cause == model.TakeoverCause && c.Share >= summary.LargeShare {
+		if share == 0 && c.Cost.Cause == model.TakeoverCause && c.Share >= judge.LargeShare {
 			return nil
 		}
 		shares = append(shares, share)
@@ -79,7 +80,7 @@ func (index *starterIndex) eventOf(cause model.Cost) causeKey {
 }
 
 // shareOf returns the share of all outages that a row starts.
-func (index *starterIndex) shareOf(row summary.Cause) (share float64) {
+func (index *starterIndex) shareOf(row judge.Cause) (share float64) {
 	for _, entry := range lists.UniqueBy(row.Entries, func(c model.Cost) string { return model.Unindexed(c.Name) }) {
 		if summary.FailoverReason(index.sys, entry) != "" { // The downtime of its outages is in another row.
 			return 0

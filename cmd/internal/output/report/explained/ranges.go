@@ -3,6 +3,7 @@ package explained
 import (
 	"math"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/words/safe"
 	"nines/cmd/internal/words/summary"
@@ -11,13 +12,13 @@ import (
 
 // SensitivityTable lists the params whose ranges affect the downtime the most, with the downtime at each end of the
 // range. It leaves out effects that are less than the fraction minGain of the largest effect. Without --all, it has at
-// most summary.MaxCauses rows. It is empty if no param has a range.
+// most judge.MaxCauses rows. It is empty if no param has a range.
 func (v TargetView) SensitivityTable() layout.Block {
 	t := layout.Block{Align: "llrr", Head: []string{"PARAM", "RANGE", "IF LOW", "IF HIGH"}}
 	// Low and High are the unavailability with one param at each end of its range. The largest effect comes first.
 	effect := func(s model.Sensitivity) float64 { return math.Abs(s.High - s.Low) }
 	for i, s := range v.Sensitivity {
-		enoughRows := i == summary.MaxCauses && !v.Complete
+		enoughRows := i == judge.MaxCauses && !v.Complete
 		negligible := effect(s) < minGain*effect(v.Sensitivity[0])
 		if enoughRows || negligible {
 			break

@@ -3,18 +3,19 @@ package explained
 import (
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
-// splitCauses is like summary.SplitStandIns, but splits only a yearly downtime.
+// splitCauses is like judge.SplitStandIns, but splits only a yearly downtime.
 func (v TargetView) splitCauses() (design, standIns []model.Cost) {
 	if v.InProbabilities() || v.focused != nil {
 		return v.Budget, nil
 	}
-	return summary.SplitStandIns(v.Budget)
+	return judge.SplitStandIns(v.Budget)
 }
 
 // OutsideServices returns the table of the outside services that were not measured.
@@ -40,8 +41,8 @@ func (v TargetView) rankedCauses() layout.Block {
 	if len(t.Rows) == 1 {
 		return t
 	}
-	rows, rest := summary.Causes(design, v.Each)
-	amounts := summary.Tabulate(append([]summary.Cause{summary.Subtotal(design), rest}, rows...), v.totalDowntime())
+	rows, rest := judge.Causes(design, v.Each)
+	amounts := summary.Tabulate(append([]judge.Cause{judge.Subtotal(design), rest}, rows...), v.totalDowntime())
 	row := make([]string, len(t.Head))
 	row[0] = report.SubtotalLabel
 	if i := slices.Index(t.Head, v.downHead()); i >= 0 {

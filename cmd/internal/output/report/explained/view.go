@@ -3,6 +3,7 @@ package explained
 import (
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
@@ -12,13 +13,13 @@ type TargetView struct {
 	*Explained
 	*model.Explanation
 
-	focused *summary.Focused // set if Explanation is about another loss than the downtime; see OfLoss
+	focused *judge.Focused // set if Explanation is about another loss than the downtime; see OfLoss
 }
 
 // ViewOf returns the view of one of the explanations of r, as people get to read it.
 func (r *Explained) ViewOf(x *model.Explanation) TargetView {
 	if summary.DescribesOnlyTheEnd(r.System, x) {
-		x = summary.WithoutSteadyState(x, r.Focuses[x.Target.Name])
+		x = judge.WithoutSteadyState(x, r.Focuses[x.Target.Name])
 	}
 	if focused := r.Focuses[x.Target.Name]; focused != nil && x.At > 0 {
 		x = focused.InImportanceOf(x)
@@ -38,11 +39,11 @@ func (v TargetView) OfLoss() TargetView {
 }
 
 // Loss returns the explanation of v with its focus.
-func (v TargetView) Loss() *summary.Focused {
+func (v TargetView) Loss() *judge.Focused {
 	if v.focused != nil {
 		return v.focused
 	}
-	return &summary.Focused{Explanation: *v.Explanation}
+	return &judge.Focused{Explanation: *v.Explanation}
 }
 
 // IsExplainedAsView reports whether the named target is a view, such as the long outages of a service, whose causes are

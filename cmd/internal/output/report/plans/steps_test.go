@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -22,7 +22,7 @@ func TestStepPrice(t *testing.T) {
 	unpriced := func(kind model.Change) model.Step {
 		return model.Step{Improvement: model.Improvement{Change: kind}, Cost: math.NaN()}
 	}
-	for want, c := range map[string]summary.PlannedChange{
+	for want, c := range map[string]judge.PlannedChange{
 		"effort":  {Step: unpriced(model.Moved)},
 		"unknown": {Step: unpriced(model.OneMore)},
 		"+400":    {Step: model.Step{Cost: 400}},

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -12,7 +12,7 @@ import (
 func TestStoppedPlanSaysSo(t *testing.T) {
 	for _, isStopped := range []bool{false, true} {
 		r := unreached()
-		r.Whole = &summary.WholePlan{System: r.System, Status: model.Pass, MeetsGoals: true, IsStopped: isStopped}
+		r.Whole = &judge.WholePlan{System: r.System, Status: model.Pass, MeetsGoals: true, IsStopped: isStopped}
 		if got := strings.Join(r.wholeSummary(), " "); strings.Contains(got, "a better plan may exist") != isStopped {
 			t.Errorf("stopped: %v: got %q", isStopped, got)
 		}

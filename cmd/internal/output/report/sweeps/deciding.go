@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/verdict"
@@ -79,7 +80,7 @@ func newPointRequirement(v *model.Verdict, sys *model.System) pointRequirement {
 		Name:      w.Service.Name,
 		Status:    v.Status,
 		Kind:      w.Service.Kind,
-		ViewOf:    summary.ViewOf(sys, *w.Service),
+		ViewOf:    judge.ViewOf(sys, *w.Service),
 		Objective: q.Objective,
 		OverLife:  v.OverLife,
 		Head:      w.Head(),

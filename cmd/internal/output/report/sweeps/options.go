@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/summary"
@@ -28,7 +29,7 @@ func (p *Point) setVerdicts(story summary.Story) {
 	for _, v := range story.Verdicts {
 		q := v.Requirement
 		name := story.System.Targets[q.Target].Name
-		if summary.IsSLO(story.System, q) {
+		if judge.IsSLO(story.System, q) {
 			slos[name] = cmp.Or(slos[name], v.Status) // The worst comes first.
 		}
 	}

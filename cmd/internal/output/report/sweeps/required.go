@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -27,7 +28,7 @@ func (s *Sweep) ShowOutages(stories []summary.Story, lifetimes []model.Result) {
 	var limited, own []column
 	joint := summary.Joint(stories)
 	for _, v := range joint.Verdicts {
-		if summary.FocusOn(v.Requirement).IsSet() {
+		if judge.FocusOn(v.Requirement).IsSet() {
 			target := joint.System.Targets[v.Requirement.Target] // each point numbers its own targets
 			limited = append(limited, column{Measure: v.Requirement.Measure, Over: target.Over})
 		}
@@ -45,7 +46,7 @@ func (s *Sweep) ShowOutages(stories []summary.Story, lifetimes []model.Result) {
 			own = append(own, column{Measure: m})
 		}
 	}
-	hasSLO := slices.ContainsFunc(s.System.Requirements, func(q model.Requirement) bool { return summary.IsSLO(s.System, &q) })
+	hasSLO := slices.ContainsFunc(s.System.Requirements, func(q model.Requirement) bool { return judge.IsSLO(s.System, &q) })
 	missesOnlyOutages := func(story summary.Story) bool { return story.OutageMiss() != nil }
 	all := slices.Concat(own, limited)
 	if !hasSLO || slices.ContainsFunc(stories, missesOnlyOutages) {
@@ -97,7 +98,7 @@ func (s *Sweep) inColumns(story summary.Story, service string, others []model.Va
 			t := story.System.Targets[v.Requirement.Target]
 			hasRow := slices.ContainsFunc(s.Points[0].Results, func(r report.Result) bool { return r.Name == t.Name })
 			isOwn := t.Name == service || t.Over > 0 && !hasRow
-			return summary.FocusOn(v.Requirement).Measure == c.Measure && v.Value != nil && t.Over == c.Over && isOwn
+			return judge.FocusOn(v.Requirement).Measure == c.Measure && v.Value != nil && t.Over == c.Over && isOwn
 		}
 		isOther := func(v model.Value) bool { return v.Measure == c.Measure && c.Over == 0 }
 		if i := slices.IndexFunc(verdicts, isLimit); i >= 0 {
@@ -138,7 +139,7 @@ func (s *Sweep) asShown() *Sweep {
 func (p Point) withFurther(r report.Result) report.Measures {
 	measures := report.Measures{}
 	for m, v := range r.Measures {
-		if !summary.CanBeFocus(m) {
+		if !judge.CanBeFocus(m) {
 			measures[m] = v
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
@@ -278,7 +279,7 @@ func (v *pageData) explanationOf(name string) *model.Explanation {
 }
 
 // lossOf returns the explanation of the loss that the story names for a service, or nil if it has none.
-func (v *pageData) lossOf(name string) *summary.Focused {
+func (v *pageData) lossOf(name string) *judge.Focused {
 	x := v.explanationOf(name)
 	if x == nil {
 		return nil

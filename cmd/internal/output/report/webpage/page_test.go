@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/report/checks"
 	"nines/cmd/internal/output/report/explained"
@@ -72,7 +73,7 @@ func TestStoppedPlanKeepsItsSteps(t *testing.T) {
 	step := model.Step{Improvement: model.Improvement{Change: model.OneMore, Subject: model.Event{Name: "db"}}}
 	improved := &plans.Improved{
 		Report: report.New("improve", report.NewInput("shop.nines", "", nil, sys), sys),
-		Whole:  &summary.WholePlan{System: sys, Changes: []summary.PlannedChange{{Step: step}}, IsStopped: true, MeetsGoals: true},
+		Whole:  &judge.WholePlan{System: sys, Changes: []judge.PlannedChange{{Step: step}}, IsStopped: true, MeetsGoals: true},
 	}
 	v := &pageData{Page: &Page{Improved: improved}}
 	reporttest.Contains(t, v.wholeSteps(), "add one more db", "The search was stopped early")

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/report/explained"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
@@ -133,15 +134,15 @@ func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, op
 }
 
 // focusPanel is downtimePanel for another loss than the downtime. It shows shares.
-func (v *pageData) focusPanel(s *firstScreen, x *summary.Focused) *htmlTable {
-	heading := x.Heading("")
+func (v *pageData) focusPanel(s *firstScreen, x *judge.Focused) *htmlTable {
+	heading := summary.CausesHeading(x, "")
 	if x.Budget == nil {
-		return &htmlTable{Head: []cell{{Text: heading}}, Rows: [][]cell{{{Text: cmp.Or(x.Remark(), "There are none.")}}}}
+		return &htmlTable{Head: []cell{{Text: heading}}, Rows: [][]cell{{{Text: cmp.Or(summary.SharesRemark(x), "There are none.")}}}}
 	}
 	lines, _ := v.causeLines(x)
-	s.shown = append(s.shown, x.Tabulate(nil).Shown...)
+	s.shown = append(s.shown, summary.TabulateLoss(x, nil).Shown...)
 	t := causesPanel(heading, "Share", lines, func(c summary.CauseLine) string { return c.Percent })
-	t.Note = x.Remark()
+	t.Note = summary.SharesRemark(x)
 	return t
 }
 
@@ -150,13 +151,13 @@ func (v *pageData) focusPanel(s *firstScreen, x *summary.Focused) *htmlTable {
 func providerFixes(x *model.Explanation) []model.Improvement {
 	const maxProviders = 2
 	fixes := lists.Filter(x.Improvements, func(fix model.Improvement) bool {
-		return summary.IsFallback(fix) && summary.Helps(x, fix) && !fix.Subject.StandIn.IsSet()
+		return judge.IsFallback(fix) && judge.Helps(x, fix) && !fix.Subject.StandIn.IsSet()
 	})
 	return fixes[:min(len(fixes), maxProviders)]
 }
 
 // providerSentence says which downtime only a second provider or instance would remove, or returns "" if that is little.
-func (v *pageData) providerSentence(s *firstScreen, x *summary.Focused, total model.Value) string {
+func (v *pageData) providerSentence(s *firstScreen, x *judge.Focused, total model.Value) string {
 	fixes := providerFixes(&x.Explanation)
 	if len(fixes) == 0 {
 		return ""
@@ -182,7 +183,7 @@ func (v *pageData) providerSentence(s *firstScreen, x *summary.Focused, total mo
 }
 
 // causeLines returns the causes of x for the first screen, and the values behind their texts.
-func (v *pageData) causeLines(x *summary.Focused) ([]summary.CauseLine, []summary.Shown) {
+func (v *pageData) causeLines(x *judge.Focused) ([]summary.CauseLine, []summary.Shown) {
 	names := v.Answer.Names()
 	return names.CauseLines(names.GroupCauses(x, maxScreenCauses, false /* listAll */))
 }
@@ -192,7 +193,7 @@ func (v *pageData) causeLines(x *summary.Focused) ([]summary.CauseLine, []summar
 func (v *pageData) downtimePanel(s *firstScreen, r model.Result, causes []model.Cost) *htmlTable {
 	const heading = "Largest causes of downtime"
 	r.Budget = causes
-	lines, shown := v.causeLines(summary.OnDowntime(r))
+	lines, shown := v.causeLines(judge.OnDowntime(r))
 	s.shown = append(s.shown, shown...)
 	lacksAmount := func(c summary.CauseLine) bool { return c.Amount == "" }
 	if total, _ := r.Find(model.Downtime); total.Value < shortestDivided || slices.ContainsFunc(lines, lacksAmount) {
@@ -241,8 +242,8 @@ const shortestDivided = 1
 
 // downtimeOrShare formats the downtime of a cause as a time per year, and returns true. If the total downtime is too
 // short or too uncertain for that, it returns the cause's share and false.
-func downtimeOrShare(c summary.Cause, total model.Value) (text string, isDowntime bool) {
-	downtime, share := c.Amounts(total)
+func downtimeOrShare(c judge.Cause, total model.Value) (text string, isDowntime bool) {
+	downtime, share := summary.CauseAmounts(c, total)
 	if downtime == "" || total.Value < shortestDivided {
 		return share, false
 	}
@@ -251,7 +252,7 @@ func downtimeOrShare(c summary.Cause, total model.Value) (text string, isDowntim
 
 // fixesPanel lists the best fixes for the service that x explains. total is its yearly downtime. If the result with all
 // fixes applied is known, the panel ends with that availability or reliability, and the value is added to s.shown.
-func (v *pageData) fixesPanel(s *firstScreen, x *summary.Focused, total model.Value) *htmlTable {
+func (v *pageData) fixesPanel(s *firstScreen, x *judge.Focused, total model.Value) *htmlTable {
 	t := &htmlTable{Note: strings.Join(explained.AdviceAssumptions(v.Fixes.List, explained.NoFlagHint), " ")}
 	amounts, areTimes := savingsOf(s, x, v.Fixes.List, total)
 	amountHead := "Cuts the risk by"
@@ -275,24 +276,24 @@ func (v *pageData) fixesPanel(s *firstScreen, x *summary.Focused, total model.Va
 // savingsOf formats what each of some fixes saves the service that x explains, and adds the values to s.shown. total is
 // its yearly downtime. The amounts are times per year or, if areTimes is false, shares.
 func savingsOf(
-	s *firstScreen, x *summary.Focused, fixes []model.Improvement, total model.Value,
+	s *firstScreen, x *judge.Focused, fixes []model.Improvement, total model.Value,
 ) (amounts []string, areTimes bool) {
 	if x.Focus.IsSet() {
 		for _, fix := range fixes {
-			amounts = append(amounts, x.SavingText(fix))
+			amounts = append(amounts, summary.SavingText(x, fix))
 			s.shown = append(s.shown, summary.Shown{Value: *fix.Value, Derived: true})
 		}
 		return amounts, false
 	}
-	var savings []summary.Cause // formatted like causes
+	var savings []judge.Cause // formatted like causes
 	for _, fix := range fixes {
-		share := summary.SavedShare(&x.Explanation, fix)
+		share := judge.SavedShare(&x.Explanation, fix)
 		saved := model.Cost{Share: share, Down: share * total.Value}
 		if explained.IsSimulated(fix) {
 			saved.Low = fix.SavedLow * saved.Down / fix.Saved
 			saved.High = fix.SavedHigh * saved.Down / fix.Saved
 		}
-		savings = append(savings, summary.Cause{Cost: saved})
+		savings = append(savings, judge.Cause{Cost: saved})
 	}
 	table := summary.Tabulate(savings, total)
 	for i, saving := range savings {
@@ -316,8 +317,8 @@ func combinedEffectText(count int, result model.Value) string {
 	if result.Measure == model.Reliability {
 		return fmt.Sprintf("%s a %s chance of survival.", subjects[count], summary.Plainly(result))
 	}
-	if f := summary.FocusOfValue(result); f.IsSet() {
-		return fmt.Sprintf("%s %s (%s).", subjects[count], summary.Plainly(result), f.Called())
+	if f := judge.FocusOfValue(result); f.IsSet() {
+		return fmt.Sprintf("%s %s (%s).", subjects[count], summary.Plainly(result), summary.MeasureName(f))
 	}
 	return fmt.Sprintf("%s %s availability.", subjects[count], summary.Plainly(result))
 }
@@ -502,7 +503,7 @@ func (v *pageData) summarizeFaultTree(s *firstScreen) {
 	if len(list) != 1 || len(list[0].Budget) == 0 {
 		return
 	}
-	lines, _ := v.causeLines(summary.OnDowntime(list[0].Result))
+	lines, _ := v.causeLines(judge.OnDowntime(list[0].Result))
 	shareOf := func(c summary.CauseLine) string { return summary.Percent(c.Share) }
 	s.Panels = []block{{Table: causesPanel("Most likely causes", "Share", lines, shareOf)}}
 }

@@ -1,4 +1,4 @@
-package summary
+package judge
 
 import (
 	"nines/cmd/internal/words/lists"
@@ -14,31 +14,31 @@ func Recorded(sys *model.System, selected []string) []string {
 		return selected
 	}
 	if systems := lists.Filter(sys.Targets, isSystem); systems != nil {
-		return namesOf(systems)
+		return NamesOf(systems)
 	}
-	return namesOf(sys.Targets)
+	return NamesOf(sys.Targets)
 }
 
 // Watched returns the main services among the Recorded ones. A gate watches them even if the headline is a service above
 // them.
 func Watched(sys *model.System, selected []string) []string {
-	all := candidates(sys)
-	headline := targetsNamed(sys, chooseAmong(sys, all, selected))
+	all := HeadlineCandidates(sys)
+	headline := TargetsNamed(sys, chooseAmong(sys, all, selected))
 	if len(selected) > 0 || len(headline) == 0 || headline[0].Entry {
-		return namesOf(headline)
+		return NamesOf(headline)
 	}
 	systems := lists.Filter(all, isSystem)
-	required := topLevel(sys, withRequirements(sys, systems))
+	required := TopLevel(sys, WithRequirements(sys, systems))
 	if required == nil {
-		required = topLevel(sys, withRequirements(sys, all))
+		required = TopLevel(sys, WithRequirements(sys, all))
 	}
 	switch {
 	case len(required) == 1:
-		return namesOf(required)
+		return NamesOf(required)
 	case systems != nil:
-		return namesOf(topLevel(sys, systems))
+		return NamesOf(TopLevel(sys, systems))
 	case required != nil:
-		return namesOf(topLevel(sys, foreground(sys, all)))
+		return NamesOf(TopLevel(sys, Foreground(sys, all)))
 	}
-	return namesOf(headline)
+	return NamesOf(headline)
 }

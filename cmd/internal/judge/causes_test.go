@@ -1,6 +1,7 @@
-package summary
+package judge
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -94,5 +95,51 @@ func TestEventLabelsMatchCauses(t *testing.T) {
 		if cause := (Cause{Cost: c}).Label(); event != cause {
 			t.Errorf("the event is called %q, and the cause %q", event, cause)
 		}
+	}
+}
+
+// TestNoiseKeepsSmallCause checks that a simulated cause has a row, on whichever side of the limit its estimate falls.
+func TestNoiseKeepsSmallCause(t *testing.T) {
+	for _, c := range []struct {
+		share, high float64
+		rows        int
+	}{
+		{share: 0.0011, high: 0.002, rows: 2},
+		{share: 0.0007, high: 0.002, rows: 2},
+		{share: 0.0007, high: 0.0009, rows: 1},
+		{share: 0.0007, rows: 1}, // exact
+	} {
+		causes := []model.Cost{
+			{Name: "proxy", Cause: "component", Share: 1 - c.share, Down: (1 - c.share) / 100},
+			{Name: "broker", Cause: "component", Share: c.share, Down: c.share / 100, High: c.high / 100},
+		}
+		if rows, _ := Causes(causes, false); len(rows) != c.rows {
+			t.Errorf("%+v: got %d rows", c, len(rows))
+		}
+	}
+}
+
+// TestMainCauses checks that equal replicas share a row and that causes below 1 % go into the rest.
+func TestMainCauses(t *testing.T) {
+	cause := func(name, kind string, share float64) model.Cost {
+		return model.Cost{Name: name, Cause: kind, Share: share}
+	}
+	causes := []model.Cost{
+		cause("db"+model.DetectionSuffix, "component", 0.5),
+		cause("api", "deploys", 0.288),
+		cause("web[1]", "component", 0.1),
+		cause("web[2]", "component", 0.1),
+		cause("dns", "component", 0.007),
+		cause("cdn", "component", 0.003),
+		cause("mail", "component", 0.002),
+	}
+	rows, rest := MainCauses(causes, MaxCauses)
+	var labels []string
+	for _, row := range rows {
+		labels = append(labels, fmt.Sprintf("%s %.1f %%", row.Label(), 100*row.Share))
+	}
+	want := []string{"db (detection time) 50.0 %", "api (bad deploys) 28.8 %", "web x 2 20.0 %"}
+	if !slices.Equal(labels, want) || math.Abs(rest.Share/0.012-1) > 1e-12 {
+		t.Errorf("got %q and a rest of %v, want %q and 0.012", labels, rest.Share, want)
 	}
 }

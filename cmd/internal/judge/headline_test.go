@@ -1,0 +1,72 @@
+package judge
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// TestCalledServiceIsNoHeadline has the ways in which a caller bypasses the node of a service.
+func TestCalledServiceIsNoHeadline(t *testing.T) {
+	const price = "service price { runs pod x 2  errors 1% }\n"
+	for _, text := range []string{
+		price + "service front { needs price retry 1 }",
+		price + "service front { calls price retry 1 }",
+		price + "service front { needs price retry 1 tolerates 1m }",
+		price + "service cart { needs price retry 1 }\nservice front { uses cart }",
+		price + "service front { runs price x 2 retry 1 }",
+		price + "service front { demand 90 rps  needs price }\nservice batch { demand 90 rps priority low  needs price }\n" +
+			"# [background: batch]",
+	} {
+		sys := load(t, "component pod { fails every 30d repair 5m  capacity 100 rps }\n"+text)
+		if got := Choose(sys, nil); !slices.Equal(got, []string{"front"}) {
+			t.Errorf("%s\ngot %q, want front", text, got)
+		}
+	}
+}
+
+func TestBackgroundServices(t *testing.T) {
+	const services = `component db { availability 99.9% repair 1h }
+		service shop { needs db }
+		service migrate { needs shop }
+		`
+	for more, want := range map[string]string{
+		"":                              "migrate",
+		"# [background: migrate, gone]": "shop",
+		"# [background: migrate, shop]": "migrate",
+		"# [background: migrate]\nslo migrate 99%":                "migrate",
+		"# [background: migrate]\nservice journey { needs shop }": "journey",
+
+		"# [public: shop]":                     "shop",
+		"# [public: shop]\nslo migrate 99%":    "migrate",
+		"# [entry: shop]\nslo migrate 99%":     "shop",
+		"# [public: shop]\n# [entry: migrate]": "migrate",
+		"# [public: shop]\n# [entry: gone]":    "shop",
+	} {
+		sys := load(t, services+more)
+		if got := strings.Join(Choose(sys, nil), " "); got != want {
+			t.Errorf("%q: got %s, want %s", more, got, want)
+		}
+	}
+}
+
+func TestStandbyInHeadline(t *testing.T) {
+	const services = `component db { fails every 90d repair 1h }
+		service east { runs db x 1 }
+		service west { runs db x 1 }
+		`
+	const site = "standby site { east, west switch 5m }\n"
+	for more, want := range map[string]string{
+		site: "site",
+		"standby site { east, west switch 5m serves 30% for 20m }": "site",
+		site + "service shop { needs site }":                       "shop",
+		site + "require site.availability >= 99%":                  "site",
+		site + "require east.availability >= 99%":                  "east",
+		"standby pair { db x 2 switch 1m }":                        "east west",
+	} {
+		sys := load(t, services+more)
+		if got := strings.Join(Choose(sys, nil), " "); got != want {
+			t.Errorf("%q: got %s, want %s", more, got, want)
+		}
+	}
+}
