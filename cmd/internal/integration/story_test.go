@@ -305,7 +305,7 @@ func checkReportHasPlanOfImprove(t *testing.T, file, owner, requirement string) 
 func TestOutputsDoNotChoose(t *testing.T) {
 	outputs := slices.Concat(codeBelow(t, "cmd/internal/output"), codeBelow(t, "cmd/internal/editor/live"))
 	for pattern, allowed := range map[string][]string{
-		`summary\.(NewStory|Choose|Contenders|Displayed|Recorded|Watched)\(|summary\.(Story|Subjects)\{`: nil,
+		`summary\.(NewStory|Contenders|Displayed)\(|judge\.(Choose|Recorded|Watched)\(|summary\.(Story|Subjects)\{`: nil,
 		`\.ErrorBudget\(&?(t|target|sys|\w\.System)\b`:                                                   {"plots/limits.go"},
 		`range (sys|[\w.]+\.(sys|System))\.Requirements`:                                                 {"plots/limits.go", "live/requirements.go"},
 	} {
