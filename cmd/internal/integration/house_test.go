@@ -90,12 +90,13 @@ func TestPublicPackagesNameTheirAudience(t *testing.T) {
 // TestTopLevel checks that the root of the repository has no unexpected files.
 func TestTopLevel(t *testing.T) {
 	want := strings.Fields("cmd dsl model montecarlo examples testdata docs go.mod go.sum README.md LICENSE CONTRIBUTING.md")
+	built := []string{"nines", "dist", "dist-files"} // by go build and by goreleaser
 	entries, err := os.ReadDir(repo)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
-		if name := e.Name(); !strings.HasPrefix(name, ".") && name != "nines" && !slices.Contains(want, name) {
+		if name := e.Name(); !strings.HasPrefix(name, ".") && !slices.Contains(built, name) && !slices.Contains(want, name) {
 			t.Errorf("%s is not part of the layout", name)
 		}
 	}

@@ -197,8 +197,19 @@ func TestOneBaseline(t *testing.T) {
 			t.Error("the plan begins with no fix of explain")
 		}
 	})
-	t.Run("saas", func(t *testing.T) { testOneBaseline(t, repo+"/testdata/designs/saas.nines", "api", run) })
+	t.Run("fixed times", func(t *testing.T) { testOneBaseline(t, saveModel(t, twoRegions), "shop", run) })
+	t.Run("saas", func(t *testing.T) {
+		modeltest.SkipUnlessDeep(t)
+		testOneBaseline(t, repo+"/testdata/designs/saas.nines", "api", run)
+	})
 }
+
+// twoRegions is simulated with the usual limits, because its failover takes a fixed time.
+const twoRegions = `component eu, us { fails every 30d repair 1h }
+component db { fails every 90d repair 2h }
+service shop { needs any of (eu, us) detect 2m  needs db }
+slo shop 99.95%
+`
 
 // testOneBaseline reports whether the plan begins with a fix that explain has too.
 func testOneBaseline(t *testing.T, file, name string, launch func(args ...string) (code int, stdout, stderr string)) bool {

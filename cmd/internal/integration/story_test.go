@@ -194,8 +194,9 @@ func TestStory(t *testing.T) {
 			}
 			mustSay(t, told(t, "simulate", file, "--runs=30", "--method=plain").Summary.Lead.Name, owner)
 			mustSay(t, live.Complete(t.Context(), live.Request{File: file, Text: []byte(text)}).Summary.Service, owner)
-			checkReportHasPlanOfImprove(t, file, owner, kind.text)
-			checkVerdictsShowValues(t, text, vary, kind.text, evaluated.on(kind.text).Amount)
+			report := page(t, file)
+			checkReportHasPlanOfImprove(t, file, report, owner, kind.text)
+			checkVerdictsShowValues(t, text, report, vary, kind.text, evaluated.on(kind.text).Amount)
 			if i < len(missedKinds) { // Some of the other limits ask for more downtime.
 				checkWorseIsWorse(t, text, kind)
 			}
@@ -219,7 +220,7 @@ func checkSweepShowsValues(t *testing.T, file, vary, requirement string, evaluat
 
 // checkVerdictsShowValues checks that every output with a verdict on a requirement shows the value that decided it. amount
 // is that of `nines eval`, or "" if the requirement has no number.
-func checkVerdictsShowValues(t *testing.T, text, vary, requirement, amount string) {
+func checkVerdictsShowValues(t *testing.T, text, report, vary, requirement, amount string) {
 	file := reportModel(t, text)
 	mustSay(t, said("eval", file), amount)
 	mustSay(t, said("eval", file, "--all"), amount)
@@ -232,7 +233,7 @@ func checkVerdictsShowValues(t *testing.T, text, vary, requirement, amount strin
 	checked := told(t, "check", file).on(requirement).Amount
 	mustSay(t, said("check", file), checked)
 	mustSay(t, said("eval", reportModel(t, text+"\nscenario \"worse\" { life = 20d }"), "--scenario=all"), checked)
-	mustSay(t, strings.Join(strings.Fields(withoutMarkup(page(t, file))), " "), checked)
+	mustSay(t, strings.Join(strings.Fields(withoutMarkup(report)), " "), checked)
 }
 
 // checkWorseIsWorse makes everything in a storyModel worse. No comparison may call that better, and the gate must not pass
@@ -278,8 +279,7 @@ func TestClearVerdicts(t *testing.T) {
 	}
 }
 
-func checkReportHasPlanOfImprove(t *testing.T, file, owner, requirement string) {
-	whole := page(t, file)
+func checkReportHasPlanOfImprove(t *testing.T, file, whole, owner, requirement string) {
 	screen := firstScreen(whole)
 	opening := regexp.MustCompile(`^Reliability of ` + owner + ` (SLO [^:]{0,20}|Requirement “.*?”) missed\.`)
 	if !opening.MatchString(screen) || strings.Contains(screen, "Best fixes") || strings.Contains(whole, "next nine") {
