@@ -143,3 +143,64 @@ func TestMainCauses(t *testing.T) {
 		t.Errorf("got %q and a rest of %v, want %q and 0.012", labels, rest.Share, want)
 	}
 }
+
+// TestRowsOfCauses checks which causes get a row, which share one, and what that row is called.
+func TestRowsOfCauses(t *testing.T) {
+	cost := func(name, kind string, share float64) model.Cost {
+		return model.Cost{Name: name, Cause: kind, Share: share}
+	}
+	outside := func(name string, share float64) model.Cost {
+		return model.Cost{Name: name, Cause: model.ComponentCause, Share: share, StandIn: model.StandIn{Least: 0.1, Most: 10}}
+	}
+	db := cost("db", model.ComponentCause, 0.5)
+	for _, c := range []struct {
+		causes []model.Cost
+		want   string
+	}{
+		{[]model.Cost{outside("psp", 0.3), outside("sms", 0.3), db}, "db; 2 outside services (not measured)"},
+		{[]model.Cost{db, outside("psp", 0.002)}, "db; psp (not measured)"},
+		{[]model.Cost{db, outside("psp", 0.0005)}, "db"},
+		{[]model.Cost{outside("psp", 0.0005)}, "psp (not measured)"},
+		{
+			[]model.Cost{cost("patching of db", model.MaintenanceCause, 0.7), cost("patching of web", model.MaintenanceCause, 0.3)},
+			"patching (scheduled maintenance)",
+		},
+		{
+			[]model.Cost{cost("eu[1].web[1]", model.ComponentCause, 0.5), cost("eu[1].web[2]", model.ComponentCause, 0.5)},
+			"eu[1].web x 2",
+		},
+		{
+			[]model.Cost{cost("eu[1].web[1]", model.ComponentCause, 0.5), cost("eu[2].web[1]", model.ComponentCause, 0.5)},
+			"eu.web x 2",
+		},
+	} {
+		rows, rest := Causes(c.causes, false)
+		var labels []string
+		for _, row := range rows {
+			labels = append(labels, row.Label())
+		}
+		if got := strings.Join(labels, "; "); got != c.want || rest.Entries != nil {
+			t.Errorf("got %q and the rest %v, want %q", got, rest.Entries, c.want)
+		}
+	}
+}
+
+// TestRowOfKind checks the rows that add up two causes of one kind.
+func TestRowOfKind(t *testing.T) {
+	for _, c := range []struct {
+		cause, first, second string
+		isWhole              bool
+		kind                 string
+	}{
+		{model.DeploysCause, "api", "web", true, "bad deploys"},
+		{model.DeploysCause, "eu[1].api", "eu[2].api", false, "bad deploys"},
+		{model.ComponentCause, "api", "web", false, ""},
+		{model.StartCause, "api waiting for dns", "web waiting for dns", true, "waiting for dns"},
+		{model.StartCause, "api waiting for dns", "web waiting for db", true, kindOf(model.Cost{Cause: model.StartCause})},
+	} {
+		row := CauseOf([]model.Cost{{Name: c.first, Cause: c.cause}, {Name: c.second, Cause: c.cause}})
+		if row.IsWholeKind() != c.isWhole || row.Kind() != c.kind {
+			t.Errorf("%+v: got %v and %q", c, row.IsWholeKind(), row.Kind())
+		}
+	}
+}

@@ -70,3 +70,22 @@ func TestStandbyInHeadline(t *testing.T) {
 		}
 	}
 }
+
+// TestStoreInHeadline checks that a store is no headline if a service for users needs one of its views.
+func TestStoreInHeadline(t *testing.T) {
+	const store = `component disk { fails every 1y repair 1h }
+		store db { disk x 3 read 1 write 2 }
+		service web { fails every 1y repair 1h }
+		`
+	for more, want := range map[string]string{
+		"":                                "db web",
+		"service shop { needs db.write }": "shop web",
+		"service job { needs db.read }\n# [background: job]": "db web",
+	} {
+		got := Choose(load(t, store+more), nil)
+		slices.Sort(got)
+		if strings.Join(got, " ") != want {
+			t.Errorf("%q: got %q, want %s", more, got, want)
+		}
+	}
+}
