@@ -38,3 +38,52 @@ func TestChangeInProportion(t *testing.T) {
 		t.Errorf("got the range from %g to %g, want 98 to 102", v.Low, v.High)
 	}
 }
+
+// TestWiden checks the ranges for an error that is an amount, and for one that is a ratio.
+func TestWiden(t *testing.T) {
+	amounts := Target{Approximated: true, Approximation: DeclaredLength, Error: ApproximationError{
+		Known:   true,
+		Added:   Harm{Requests: 0.009, Time: 0.01, Extended: 1 / Year},
+		Omitted: Harm{Requests: 0.09, Time: 0.02, Extended: 2 / Year},
+	}}
+	ratios := Target{Approximated: true, Approximation: MixedPeaks, Error: ApproximationError{Known: true, MinRatio: 0.01, MaxRatio: 10}}
+	onlyCases := Target{Approximated: true, Error: ApproximationError{Known: true}, Assumes: Assumption{Why: AmbiguousList}}
+	for _, c := range []struct {
+		name      string
+		target    Target
+		v         Value
+		low, high float64
+	}{
+		{"nines", amounts, exactly(Nines, 2), 1, 3},
+		{"degraded", amounts, exactly(Degraded, 0.1), 0.07, 0.13},
+		{"pages", amounts, exactly(Pages, 5), 4, 7},
+		{"nines by a ratio", ratios, exactly(Nines, 3), 2, 5},
+		{"not approximated", Target{}, exactly(Pages, 5), 5, 5},
+		{"only cases", onlyCases, exactly(Pages, 5), 5, 5},
+		{"already spanned", amounts, amounts.Span(exactly(Pages, 5), []Value{exactly(Pages, 6)}), 5, 6},
+	} {
+		r := Result{Target: c.target}
+		v := c.v
+		for range 2 { // Widening again changes nothing.
+			var known bool
+			v, known = r.Widen(v, 0)
+			if !known || !hasRange(v, c.low, c.high) {
+				t.Errorf("%s: got %+v, want the range from %g to %g", c.name, v, c.low, c.high)
+			}
+		}
+	}
+}
+
+// TestLittleEffectOnNines checks that the nines have the same note as the downtime, for which 1 % is little.
+func TestLittleEffectOnNines(t *testing.T) {
+	for _, why := range []Approximation{DeclaredLength, MixedPeaks} {
+		for _, share := range []float64{0.009, 0.011} {
+			var r Result
+			r.Target.Approximate(why, false)
+			r.Target.Error = ApproximationError{Known: true, Omitted: Harm{Requests: 1e-4 * share}, MinRatio: 1, MaxRatio: 1 + share}
+			if v, _ := r.Widen(exactly(Nines, 4), 0); v.SpansCases() != (share > 0.01) {
+				t.Errorf("%g more downtime has the note %q", share, v.Note)
+			}
+		}
+	}
+}

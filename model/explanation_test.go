@@ -21,6 +21,8 @@ func TestEventNames(t *testing.T) {
 		},
 		{model.Event{Name: "db", Cause: "takeover"}, "takeover of db", "db (failover time)"},
 		{model.Event{Cause: "deploys"}, "deploys", "bad deploys"},
+		{model.Event{Name: "db", Cause: "module", How: "pg[1] and pg[2]"}, "pg[1] and pg[2]", "pg[1] and pg[2]"},
+		{model.Event{Name: "app waiting for dns", Cause: "start"}, "app waiting for dns", "app (waiting for dns)"},
 		{model.Event{Name: "db" + model.DetectionSuffix, Cause: "component"}, "db: not noticed", "db (detection time)"},
 		{model.Event{Name: "db", Cause: "component", How: "silent"}, "db silent", "db (silent)"},
 		{
