@@ -197,15 +197,15 @@ func TestOneBaseline(t *testing.T) {
 			t.Error("the plan begins with no fix of explain")
 		}
 	})
-	t.Run("fixed times", func(t *testing.T) { testOneBaseline(t, saveModel(t, twoRegions), "shop", run) })
+	t.Run("fixed times", func(t *testing.T) { testOneBaseline(t, saveModel(t, fixedFailover), "shop", run) })
 	t.Run("saas", func(t *testing.T) {
 		modeltest.SkipUnlessDeep(t)
 		testOneBaseline(t, repo+"/testdata/designs/saas.nines", "api", run)
 	})
 }
 
-// twoRegions is simulated with the usual limits, because its failover takes a fixed time.
-const twoRegions = `component eu, us { fails every 30d repair 1h }
+// fixedFailover is simulated with the usual limits, because its failover takes a fixed time.
+const fixedFailover = `component eu, us { fails every 30d repair 1h }
 component db { fails every 90d repair 2h }
 service shop { needs any of (eu, us) detect 2m  needs db }
 slo shop 99.95%
