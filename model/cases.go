@@ -84,11 +84,11 @@ func (t *Target) Span(v Value, cases []Value) Value {
 		allowed := share * math.Abs(own.Value)
 		return all.Low < own.Low-allowed || all.High > own.High+allowed
 	}
+	if math.IsInf(own.Value, 0) && all != own {
+		return v.withUnknownError(t.Assumes.Why)
+	}
 	if !exceeds(unprintedChange) {
 		return v
-	}
-	if math.IsInf(own.Value, 0) {
-		return v.withUnknownError(t.Assumes.Why)
 	}
 	return v.withRange(all.Low, all.High, t.Assumes.Why, !exceeds(littleDowntime))
 }

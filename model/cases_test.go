@@ -111,6 +111,7 @@ func TestSpanWithUnknownError(t *testing.T) {
 		"a case without bounds":  target.Span(known, []Value{known, unbounded}),
 		"a simplified case":      target.Span(known, []Value{known, simplified}),
 		"a value without bounds": target.Span(unbounded, []Value{known}),
+		"an infinite value":      target.Span(exactly(MTTF, math.Inf(1)), []Value{known}),
 		"a simplified value":     target.Span(simplified, []Value{known}),
 	} {
 		if !got.Simplified || got.Method == Exact || got.SpansCases() || got.Note != AmbiguousList.Note() {
