@@ -56,20 +56,13 @@ func newScript(s *scriptedSystem, leadTime float64) *script {
 }
 
 // draw returns the steps of one run in order of time. It draws where each logged fault happens, when it is detected
-// and when its part returns. Parts with an availability of 0 go down at the start. The steps are valid until the next
-// call.
+// and when its part returns. The steps are valid until the next call.
 func (c *script) draw(random *rand.Rand) []montecarlo.Step {
 	c.drawEpisodes(random)
 	for i := range c.episodes {
 		c.drawResponse(i, random)
 	}
 	c.steps = c.steps[:0]
-	for _, s := range c.alwaysDown {
-		if s.part != model.None {
-			step := montecarlo.Step{Part: s.part, Mode: s.failures[0].detectedMode}
-			c.addStep(step, -c.leadTime, model.Down) // at the start of the run
-		}
-	}
 	for i := range c.episodes {
 		// An episode that only prolongs an earlier one has no steps of its own.
 		if e := &c.episodes[i]; e.prolongs == model.None {

@@ -251,9 +251,9 @@ func (w *Writer) derivedText(formatAs model.Measure, convert conversion) string 
 // never take the service down completely, the text gives the largest share of requests that fail. It then suggests an
 // `up at` clause that would allow that share.
 func SurvivalFailure(v model.Verdict) string {
-	// v.Broken lists the sets of failures that break the requirement. An empty set breaks it with everything up.
+	// v.Broken lists the sets of failures that break the requirement. An empty set breaks it from the start.
 	always := slices.ContainsFunc(v.Broken, func(names []string) bool { return len(names) == 0 })
-	when := "even when every component is up"
+	when := "even before anything fails"
 	if !always {
 		when = "if " + breakingFailures(v)
 	}

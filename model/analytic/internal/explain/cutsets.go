@@ -44,7 +44,7 @@ func (e *events) cuts(opts Options) model.Cuts {
 	c.Listed = e.describeCuts(sets.Best(all, weights, opts.Cuts))
 	// Joint cut sets are those with more than one event.
 	if opts.Joint > 0 {
-		joint := sets.Minus(all, e.singleCuts(sets))
+		joint := sets.Minus(all, e.singleCuts(sets, e.topEvent))
 		c.Joint = e.describeCuts(sets.Best(joint, weights, opts.Joint))
 	}
 
@@ -209,7 +209,8 @@ func (e *events) singlePointsOfFailure(importance []model.Importance, outages fl
 	}
 	sets := bdd.NewFamilies(bdd.Options{Context: e.Ctx})
 	// Best returns the likeliest sets, here all of them. Each holds the index of one event.
-	likeliestFirst := sets.Best(e.singleCuts(sets), e.probabilities(), len(e.list))
+	top, _ := e.givenLost()
+	likeliestFirst := sets.Best(e.singleCuts(sets, top), e.probabilities(), len(e.list))
 	var singles []model.Single
 	for _, x := range e.eventsAt(slices.Concat(likeliestFirst...)) {
 		failing := e.failedShare(x)
@@ -235,9 +236,9 @@ func (e *events) singlePointsOfFailure(importance []model.Importance, outages fl
 // singlePointsWithoutRates is like singlePointsOfFailure, but leaves every outage frequency NaN.
 func (e *events) singlePointsWithoutRates() []model.Single { return e.singlePointsOfFailure(nil, 0) }
 
-// singleCuts returns the cut sets of one event. It leaves out the events that represent several failures among
+// singleCuts returns the cut sets of top that have one event. It leaves out the events that represent several failures among
 // identical components.
-func (e *events) singleCuts(sets *bdd.Families) bdd.Family {
+func (e *events) singleCuts(sets *bdd.Families, top bdd.Ref) bdd.Family {
 	// choices[i].Values lists the values of block i that a cut set may contain. In a block that counts identical
 	// components, one value can mean "two replicas are down". Hide such values by replacing them with noFailure.
 	const noFailure = 0
@@ -252,7 +253,6 @@ func (e *events) singleCuts(sets *bdd.Families) bdd.Family {
 		}
 	}
 	const maxSize = 1
-	top, _ := e.givenLost()
 	return sets.Minimal(e.M, top, choices, maxSize)
 }
 
