@@ -3,6 +3,7 @@ package reach
 import (
 	"testing"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/model"
 )
 
@@ -48,5 +49,27 @@ func TestMisleadingEstimates(t *testing.T) {
 			t.Errorf("factor %g: got %+v and %v, want %+v", factor, got, err, want)
 		}
 		expectDesign(t, opts, want)
+	}
+}
+
+func TestWhichEstimatesAreTrusted(t *testing.T) {
+	opts := optionsForModel(t, plain, always(2))
+	for name, c := range map[string]struct {
+		task   answer.Task
+		isWary bool
+		checks int
+	}{
+		"a trial":                {task: answer.Trial},
+		"a confirmation":         {task: answer.Confirmation},
+		"a comparison":           {task: answer.Comparison, checks: 1},
+		"a cross-check":          {task: checked, checks: 1},
+		"a trial, once deceived": {task: answer.Trial, isWary: true, checks: 1},
+	} {
+		checks := withEstimates(&opts, always(2), 1)
+		s := start(t, opts)
+		s.isWary = c.isWary
+		if s.decideOnTrust(c.task, s.Rater.System, s.Wanted[0]); *checks != c.checks || s.isWary != c.isWary {
+			t.Errorf("%s: got %d cross-checks, want %d; wary: %v", name, *checks, c.checks, s.isWary)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package reach
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
@@ -37,5 +38,60 @@ func TestFewestIgnoresPrices(t *testing.T) {
 		if got := planFor(priced.Replace(source)); got != want {
 			t.Errorf("got %+v at the prices %v, and %+v without them", got, prices, want)
 		}
+	}
+}
+
+// TestGainForMoneyCountsOnlyTheStep adds a replica of b for 10 a month. It takes the value from 20/5 to 20/6 of the limit.
+func TestGainForMoneyCountsOnlyTheStep(t *testing.T) {
+	s := start(t, optionsForModel(t, withPrices, replicasOfEither(20)))
+	got := s.gainForMoney(s.steps(t, "a x 3"), s.steps(t, "b x 3")[0], s.Wanted[0])
+	if want := (20./5 - 20./6) / 10; !isClose(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestBurden(t *testing.T) {
+	free, priced := optionsForModel(t, plain), optionsForModel(t, withPrices)
+	fewest := priced
+	fewest.Fewest = true
+	for _, c := range []struct {
+		opts             Options
+		lighter, heavier string
+	}{
+		{opts: free, lighter: "a x 3", heavier: "b x 3, c x 3"},
+		{opts: free, lighter: "b x 3, c x 3", heavier: "a repair 4h"},
+		{opts: free, lighter: "a repair 4h, b repair 4h", heavier: "fallback: a x 3"},
+		{opts: priced, lighter: "b x 3, c x 3", heavier: "a x 3"},
+		{opts: priced, lighter: "a x 3", heavier: "setting: a repair 4h"},
+		{opts: fewest, lighter: "a repair 4h", heavier: "b x 3, c x 3"},
+	} {
+		s := start(t, c.opts)
+		if lighter, heavier := s.burden(s.steps(t, c.lighter)), s.burden(s.steps(t, c.heavier)); slices.Compare(lighter, heavier) >= 0 {
+			t.Errorf("%q has the burden %v, and %q only %v", c.lighter, lighter, c.heavier, heavier)
+		}
+	}
+}
+
+// TestExchange has a rule that takes a replica of a, or one each of b and c, or a faster repair.
+func TestExchange(t *testing.T) {
+	r := rule{text: limit, excess: func(d design) float64 { return d.repairA / 4 / (d.a - 1 + min(d.b-2, 1)/2 + min(d.c-2, 1)/2) }}
+	free, priced := optionsForModel(t, plain, r), optionsForModel(t, withPrices, r)
+	fewest := free
+	fewest.Fewest = true
+	for name, c := range map[string]struct {
+		opts       Options
+		from, want string
+	}{
+		"for a cheaper plan":      {opts: priced, from: "a x 3", want: "b x 3, c x 3"},
+		"not for a dearer one":    {opts: priced, from: "b x 3, c x 3", want: "b x 3, c x 3"},
+		"not by simulation":       {opts: withRules(priced, simulated(r)), from: "a x 3", want: "a x 3"},
+		"not a goal for replicas": {opts: priced, from: "a repair 4h", want: "a repair 4h"},
+		"for a shorter plan":      {opts: fewest, from: "b x 3, c x 3", want: "a x 3"},
+		"only if asked":           {opts: free, from: "b x 3, c x 3", want: "b x 3, c x 3"},
+	} {
+		s := start(t, c.opts)
+		s.goals = s.Wanted
+		s.offer(t, "a x 3, b x 3, c x 3")
+		expectSteps(t, name, s.exchange(s.steps(t, c.from)), c.want)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/analyze/dials"
+	"nines/model"
 )
 
 // TestListedPutsGoalsLast lists the steps of a plan from each starting order.
@@ -16,6 +17,40 @@ func TestListedPutsGoalsLast(t *testing.T) {
 	for first := range want {
 		if got := slices.Concat(want[first:], want[:first]).listed(); !slices.Equal(got, want) {
 			t.Errorf("from step %d on, the order is %v, want %v", first, got, want)
+		}
+	}
+}
+
+// TestRollingMaintenanceFollowsReplicas lists a setting that saves nothing until there is a second replica.
+func TestRollingMaintenanceFollowsReplicas(t *testing.T) {
+	var want plan
+	for _, change := range []model.Change{model.Canary, model.OneMore, model.Singly, model.HalfRepair} {
+		want = append(want, step{fix: &model.Improvement{Change: change}})
+	}
+	for first := range want {
+		if got := slices.Concat(want[first:], want[:first]).listed(); !slices.Equal(got, want) {
+			t.Errorf("from step %d on, the order is %s, want %s", first, namesOf(got), namesOf(want))
+		}
+	}
+}
+
+func TestGivesSpare(t *testing.T) {
+	first := &dials.Dial{Kind: dials.Kind{FirstSpare: true}}
+	for name, c := range map[string]struct {
+		step step
+		want bool
+	}{
+		"the first spare":        {step: step{dial: first}, want: true},
+		"the first two spares":   {step: step{dial: first, rung: 1}},
+		"a further spare":        {step: step{dial: &dials.Dial{}}},
+		"one more of one":        {step: step{fix: &model.Improvement{Change: model.OneMore, Parts: 1}}, want: true},
+		"one more of two":        {step: step{fix: &model.Improvement{Change: model.OneMore, Parts: 2}}},
+		"a faster repair of one": {step: step{fix: &model.Improvement{Change: model.HalfRepair, Parts: 1}}},
+		"spreading":              {step: step{fix: &model.Improvement{Change: model.SpreadOut}}, want: true},
+		"rolling maintenance":    {step: step{fix: &model.Improvement{Change: model.Singly}}, want: true},
+	} {
+		if got := c.step.givesSpare(); got != c.want {
+			t.Errorf("%s: got %v", name, got)
 		}
 	}
 }
