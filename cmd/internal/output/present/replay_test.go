@@ -2,9 +2,13 @@ package present
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
+	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/analyze/replay"
+	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/output/report/events"
 )
 
 // TestFaultLanesOrder checks that the numbers in the names of lanes are sorted by their value.
@@ -32,5 +36,17 @@ func TestManyMismatches(t *testing.T) {
 	lane := outageLane("missed", outages)
 	if lane.Name != "missed (largest 25 of 100)" || len(lane.Intervals) != 25 || lane.Intervals[0].Start != 75 {
 		t.Errorf("got %+v", lane)
+	}
+}
+
+// TestTimelineAdmitsUpperBound checks that the caption says so if, and only if, the prediction is an upper bound.
+func TestTimelineAdmitsUpperBound(t *testing.T) {
+	a := &analyze.Analyzer{Model: &compiled.Model{}}
+	for _, isUpperBound := range []bool{false, true} {
+		r := &replay.Result{Length: 7200, Predicted: replay.Totals{Profile: []float64{0, 1}}, IsUpperBound: isUpperBound}
+		below := ReplayTimeline(a, r).Below
+		if !strings.HasPrefix(below, "The rows show") || strings.HasSuffix(below, ". "+events.UpperBoundRemark) != isUpperBound {
+			t.Errorf("upper bound: %v: got %q", isUpperBound, below)
+		}
 	}
 }
