@@ -1,0 +1,4 @@
+package lower
+
+// EverythingUp is for the tests that compile a model.
+var EverythingUp = everythingUp
