@@ -35,6 +35,26 @@ const wearingPair = `component n { fails every weibull(shape 2, scale 100h) repa
 	standby g { n x 2  cold }
 	system s = g`
 
+// TestWhenBranchesConditionOnAges checks that a branch is short while it expects an eighth of a failure. An independent
+// component fails at its mean rate. A member of a standby may be as old as one life in a thousand.
+func TestWhenBranchesConditionOnAges(t *testing.T) {
+	const wearing = "component n { fails every weibull(shape 2, scale 100h) repair 1h }\n"
+	const scale = 100 * simtest.Hour
+	meanLife := scale * math.Gamma(1.5)
+	oldHazard := 2 * math.Sqrt(math.Log(1000)) / scale
+	for _, c := range []struct {
+		text string
+		want float64
+	}{
+		{text: "component n { fails every 100h repair 1h }\nsystem s = n", want: math.Inf(1)},
+		{text: wearing + "system s = n", want: meanLife / 8},
+		{text: wearing + "standby g { n x 2  switch 1m }\nsystem s = g", want: 1 / (2 * oldHazard) / 8},
+	} {
+		x := NewSampler(planOf(t, c.text))
+		expect(t, c.text, new(agingPlan).conditionsFrom(x, &x.Modules[0]), c.want, 1e-6)
+	}
+}
+
 // TestLongStaysAreUnbiased checks that the weighted draws have the moments of an exponential time that a timer cuts off.
 func TestLongStaysAreUnbiased(t *testing.T) {
 	x := NewSampler(planOf(t, wearingPair))
