@@ -99,7 +99,7 @@ func (f *stepFinder) unansweredShare(part int, h *model.Health) float64 {
 
 // canHang reports whether a request to node can meet a hang, whose end it may wait for. A silent failure outlasts it.
 func (f *stepFinder) canHang(node int) bool {
-	return slices.ContainsFunc(f.written.Around(node), func(part int) bool { return lower.HasHangs(&f.written.Parts[part]) })
+	return slices.ContainsFunc(f.written.PartsBehind(node), func(part int) bool { return lower.HasHangs(&f.written.Parts[part]) })
 }
 
 // addPauses makes tries wait for the hangs of the given replicas, which have one latency. It returns false if that is
