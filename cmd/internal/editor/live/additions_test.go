@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"nines/dsl"
+	"nines/dsl/syntax"
+	"nines/model"
 )
 
 // Each block can be added to an empty model, and all of them can be added twice, without an error or a warning.
@@ -108,6 +110,42 @@ func TestAdditionsChangeNoOtherService(t *testing.T) {
 			if add := additions[b.Name]; len(add.Edits) > 0 || !strings.Contains(add.Refusal, test.want) {
 				t.Errorf("%s\n%s: %+v", test.text, b.Name, add)
 			}
+		}
+	}
+}
+
+// The buttons add to the service whose long outages are shown.
+func TestSubjectOfView(t *testing.T) {
+	sys := &model.System{Targets: []model.Target{
+		{Name: "other", Kind: model.ServiceTarget, Node: 1},
+		{Name: "s", Kind: model.ServiceTarget, Node: 2},
+		{Name: "long outages of s", Kind: model.ServiceTarget, Node: 2, Over: 300},
+	}}
+	for i, want := range []string{"other", "s", "s"} {
+		e := evaluation{sys: sys, shown: &model.Result{Target: sys.Targets[i]}}
+		if got := e.subject().Name; got != want {
+			t.Errorf("%s: got %s, want %s", sys.Targets[i].Name, got, want)
+		}
+	}
+}
+
+// A node includes its start, but not its end.
+func TestWithin(t *testing.T) {
+	node := &syntax.Number{Span: syntax.Span{
+		Pos:    syntax.Position{Filename: "m", Line: 2, Column: 5},
+		EndPos: syntax.Position{Filename: "m", Line: 4, Column: 3},
+	}}
+	for pos, want := range map[model.Pos]bool{
+		{File: "m", Line: 1, Column: 9}:   false,
+		{File: "m", Line: 2, Column: 4}:   false,
+		{File: "m", Line: 2, Column: 5}:   true,
+		{File: "m", Line: 3, Column: 1}:   true,
+		{File: "m", Line: 4, Column: 2}:   true,
+		{File: "m", Line: 4, Column: 3}:   false,
+		{File: "lib", Line: 3, Column: 1}: false,
+	} {
+		if within(pos, node) != want {
+			t.Errorf("%+v: want %v", pos, want)
 		}
 	}
 }
