@@ -1,6 +1,7 @@
 package history
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -82,6 +83,51 @@ func TestGuessedLengthChangesNothing(t *testing.T) {
 			if got, want := outcome(wider), outcome(lines); got != want {
 				t.Errorf("%s with %s: got the lengths %q, want %q", text, name, got, want)
 			}
+		}
+	}
+}
+
+// TestYesOrNoIsNoEnd checks which values in a column `resolved` only say whether an incident is over.
+func TestYesOrNoIsNoEnd(t *testing.T) {
+	const date = "2025-01-01 10:00"
+	for _, c := range []struct {
+		start  string
+		values []string
+		want   bool
+	}{
+		{date, []string{"Yes", "no"}, true},
+		{date, []string{"", "true"}, true},
+		{date, []string{"1", "0"}, true},
+		{"0", []string{"1", "0"}, false}, // These are seconds.
+		{date, []string{"1", "2"}, false},
+		{date, []string{"no", date}, false},
+		{date, []string{date, "no"}, false},
+		{date, []string{"", ""}, false},
+		{date, append(slices.Repeat([]string{"yes"}, 500), date), true}, // Only the first 8 KiB count.
+	} {
+		text := "start,resolved\n" + c.start + "," + strings.Join(c.values, "\n"+c.start+",") + "\n"
+		got := false
+		for _, column := range withoutYesOrNo([]byte(text), Reading{}.columnSet()) {
+			got = got || column.Name == yesOrNo && column.Chosen == "resolved"
+		}
+		if got != c.want {
+			t.Errorf("%s with %q: got %v", c.start, c.values[:2], got)
+		}
+	}
+}
+
+// Beside a timestamp, a guessed length must be in minutes or hours, because checks take seconds and lives take days.
+func TestGuessedLengthBesideTimestamp(t *testing.T) {
+	for header, want := range map[string]time.Duration{
+		"duration_mins": time.Minute, "duration_hrs": time.Hour, "duration_secs": 0, "duration_days": 0,
+	} {
+		var got time.Duration
+		if h, _ := Read("stops.csv", []byte("component,timestamp,"+header+"\ndb,2025-04-01 10:00,2"), Reading{}); h != nil {
+			i := h.Incidents()[0]
+			got = i.endOr(i.Start).Sub(i.Start)
+		}
+		if got != 2*want {
+			t.Errorf("%s: got %v, want %v", header, got, 2*want)
 		}
 	}
 }

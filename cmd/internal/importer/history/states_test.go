@@ -103,3 +103,69 @@ func TestInvertedStates(t *testing.T) {
 		}
 	}
 }
+
+// TestChosenUp checks the minutes down and up in a log that has a state every ten minutes.
+func TestChosenUp(t *testing.T) {
+	for _, c := range []struct {
+		column, states string
+		chosen         []string
+		down, up       float64
+		isUsed         bool
+	}{
+		{"status", "0 1 2 3 0 0", []string{"0"}, 20, 20, true},
+		{"status", "0.0 1.0 0.0 0.0", []string{"0"}, 10, 20, true},
+		{"status", "0 ok critical 0", []string{"0.0"}, 10, 20, true},
+		{"status", "200 503 301 200", []string{"200", "301"}, 10, 20, true},
+		{"status", "false true false false", []string{"false"}, 10, 20, true},
+		{"status", "CONNECTED offline online connected", []string{" Connected"}, 10, 20, true},
+		{"status", "1 0 2 1", []string{"7"}, 10, 20, false},
+		{"up", "1 0 1 1", []string{"0"}, 10, 20, false},
+		{"up", "1 0 2 1", []string{"1"}, 20, 10, true},
+	} {
+		log := "timestamp," + c.column + "\n"
+		for i, state := range strings.Fields(c.states) {
+			log += fmt.Sprintf("2025-01-01 00:%d0,%s\n", i, state)
+		}
+		h, found := Read("i.csv", []byte(log), Reading{Up: c.chosen})
+		if h == nil {
+			t.Errorf("%+v: %v", c, found)
+			continue
+		}
+		f, err := h.Fit(Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := f.Components[0]; got.Lost != 60*c.down || got.Up != 60*c.up || h.UsesUp() != c.isUsed {
+			t.Errorf("%+v: got %g s down and %g s up, and UsesUp is %v", c, got.Lost, got.Up, h.UsesUp())
+		}
+	}
+}
+
+// TestInvertedStatesInPeriod logs a component that has the state 0 for the first 40 minutes of an hour.
+func TestInvertedStatesInPeriod(t *testing.T) {
+	const log = "timestamp,status\n2025-01-01 00:00,0\n2025-01-01 00:40,2\n2025-01-01 00:45,1\n2025-01-01 01:00,1"
+	minute := func(m int) time.Time { return time.Date(2025, 1, 1, 0, m, 0, 0, time.UTC) }
+	for _, c := range []struct {
+		from, to int
+		chosen   []string
+		want     string // or "" for no error
+	}{
+		{0, 50, nil, "down for 80 %"},
+		{10, 60, nil, "down for 60 %"},
+		{30, 60, nil, ""},
+		{0, 60, nil, "add `--up 0`. Otherwise add `--up 1 --up 2`."},
+		{0, 60, []string{"1", "2"}, ""},
+	} {
+		h, found := Read("i.csv", []byte(log), Reading{Up: c.chosen})
+		if h == nil {
+			t.Fatal(found)
+		}
+		got := ""
+		for _, d := range h.CheckStates(minute(c.from), minute(c.to)) {
+			got += d.Summary + d.Help
+		}
+		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
