@@ -90,3 +90,29 @@ func TestRowsWithoutUnits(t *testing.T) {
 		}
 	}
 }
+
+// A table is suspect if more than half of its rows are shorter than a tenth of the median gap.
+func TestShortRowsAndMedianGap(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		rows      [][2]int // the first and the last day of each row
+		isSuspect bool
+	}{
+		{"three of four are short", [][2]int{{0, 1}, {51, 52}, {102, 103}, {153, 173}}, true},
+		{"two of four are short", [][2]int{{0, 1}, {51, 52}, {102, 122}, {172, 192}}, false},
+		{"just below a tenth", [][2]int{{0, 5}, {56, 61}, {112, 117}, {168, 173}}, true},
+		{"exactly a tenth", [][2]int{{0, 5}, {55, 60}, {110, 115}, {165, 170}}, false},
+		{"one long gap", [][2]int{{0, 1}, {2, 3}, {100, 101}, {102, 103}}, false},
+		{"one short gap", [][2]int{{0, 1}, {50, 51}, {52, 53}, {102, 103}}, true},
+	} {
+		date := func(day int) string { return time.Date(2025, 1, 1+day, 0, 0, 0, 0, time.UTC).Format(time.DateOnly) }
+		text := "node,installed,removed,status\n"
+		for _, days := range c.rows {
+			text += fmt.Sprintf("a,%s,%s,failed\n", date(days[0]), date(days[1]))
+		}
+		_, problems := scan(text).Read(Options{})
+		if strings.Contains(fmt.Sprint(problems), "may be outages") != c.isSuspect {
+			t.Errorf("%s: got %v", c.name, problems)
+		}
+	}
+}
