@@ -16,6 +16,7 @@ func TestOnlyDatabaseIsRequired(t *testing.T) {
   mongo: {image: mongo}
   cache: {image: redis}
   index: {image: elasticsearch}
+  search: {image: opensearch}
   pool: {image: pgbouncer, environment: {DB_HOST: db}}`
 	for _, c := range []struct{ callee, addresses, want string }{
 		{callee: "db", addresses: "A_HOST: db", want: "asked"},
@@ -28,6 +29,8 @@ func TestOnlyDatabaseIsRequired(t *testing.T) {
 		{callee: "db", addresses: "A_HOST: db, B_HOST: cache, C_HOST: index", want: "asked"},
 		{callee: "index", addresses: "A_HOST: db, B_HOST: index", want: "optional"},
 		{callee: "index", addresses: "A_HOST: index", want: "asked"},
+		{callee: "index", addresses: "A_HOST: index, B_HOST: search", want: "optional"},
+		{callee: "pool", addresses: "A_HOST: pool, B_HOST: mongo", want: "optional"},
 		{callee: "db", want: "optional"},
 		{callee: "cache", addresses: "A_HOST: cache", want: "optional"},
 		{callee: "cache", addresses: "A_HOST: cache, B_HOST: db", want: "optional"},
@@ -77,6 +80,9 @@ func TestRunsOnce(t *testing.T) {
 		{name: "account-setup", settings: "ports: [8080]", want: "either"},
 		{name: "account-setup", settings: "healthcheck: {test: [CMD, check]}", want: "either"},
 		{name: "account-setup", settings: "healthcheck: {test: [CMD, check], disable: true}", want: "job"},
+		{name: "account-setup", settings: "expose: []", want: "job"},
+		{name: "setup-api", want: "either"},
+		{name: "data", settings: "command: ./migrate, ports: ['81:80']", want: "server"},
 		{name: "seed", settings: "image: cassandra", want: "server"},
 	} {
 		top := mustDecode(t, "services:\n  web: {restart: always, environment: {"+c.address+"}, depends_on: ["+c.dependsOn+"]}\n  "+
@@ -107,6 +113,19 @@ func TestPublicHostOfAnother(t *testing.T) {
 			t.Errorf("got %+v and %+v", top.Services, top.Questions)
 		} else if want == 1 && top.Questions[0].Answer != "add `needs ui` to api." {
 			t.Errorf("got %+v", top.Questions)
+		}
+	}
+}
+
+// A service that is always restarted is no job, whatever its name or command says.
+func TestRestartedIsNoJob(t *testing.T) {
+	for policy, isJob := range map[string]bool{"always": false, "unless-stopped": false, "'no'": true} {
+		top := mustDecode(t, "services:\n  web: {restart: always}\n  seeder: {restart: "+policy+"}\n"+
+			"  data: {command: ./migrate, restart: "+policy+"}")
+		for _, name := range []string{"seeder", "data"} {
+			if (top.Find(name) == nil) != isJob {
+				t.Errorf("%s with restart: %s: got %+v", name, policy, top.Find(name))
+			}
 		}
 	}
 }
