@@ -306,8 +306,8 @@ func TestOutputsDoNotChoose(t *testing.T) {
 	outputs := slices.Concat(codeBelow(t, "cmd/internal/output"), codeBelow(t, "cmd/internal/editor/live"))
 	for pattern, allowed := range map[string][]string{
 		`summary\.(NewStory|Contenders|Displayed)\(|judge\.(Choose|Recorded|Watched)\(|summary\.(Story|Subjects)\{`: nil,
-		`\.ErrorBudget\(&?(t|target|sys|\w\.System)\b`:                                                   {"plots/limits.go"},
-		`range (sys|[\w.]+\.(sys|System))\.Requirements`:                                                 {"plots/limits.go", "live/requirements.go"},
+		`\.ErrorBudget\(&?(t|target|sys|\w\.System)\b`:                                                              {"plots/limits.go"},
+		`range (sys|[\w.]+\.(sys|System))\.Requirements`:                                                            {"plots/limits.go", "live/requirements.go"},
 	} {
 		chooses := regexp.MustCompile(pattern)
 		for _, file := range outputs {
