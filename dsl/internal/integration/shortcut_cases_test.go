@@ -1,4 +1,4 @@
-package lower_test
+package integration
 
 import (
 	"fmt"
@@ -8,7 +8,6 @@ import (
 
 	"nines/dsl"
 	"nines/dsl/internal/dsltest"
-	"nines/dsl/internal/lower"
 	"nines/model"
 	"nines/model/logic"
 )
@@ -24,7 +23,12 @@ func targetS(sys *model.System) *model.Target {
 // served returns the share of the requests to s that succeed in one state.
 func served(t *testing.T, sys *model.System, parts failed) float64 {
 	t.Helper()
-	state := lower.EverythingUp(sys)
+	state := logic.Snapshot{
+		Conditions: make([]model.Condition, len(sys.Parts)),
+		Live:       make([]int, len(sys.Deploys)),
+		Groups:     slices.Repeat([]model.Outcome{model.OK}, len(sys.Nodes)),
+		Active:     slices.Repeat([][]int{{0}}, len(sys.Nodes)), // the first member of each standby
+	}
 	for name, condition := range parts {
 		state.Conditions[dsltest.PartOf(t, sys, name)] = condition
 	}
