@@ -81,7 +81,7 @@ func diagnosticsWithTitles(t *testing.T, file, title string) []string {
 	if err := os.WriteFile(titled, withTitles(t, text, title), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, stdout, stderr := run("eval", titled, "--format", "json", "--until", "50%")
+	_, stdout, stderr := run("eval", titled, "--format", "json")
 	var result struct {
 		Results     []any
 		Diagnostics []struct {

@@ -133,3 +133,20 @@ func TestOneSpareStays(t *testing.T) {
 		}
 	}
 }
+
+// TestTimesAreShortened checks that no dial lengthens a time for which requests fail.
+func TestTimesAreShortened(t *testing.T) {
+	all, _ := dialsIn(t, `component pg { fails silent every 90d detect 1h repair 4h }
+		component etcd { fails every 90d repair 1h }
+		standby db { pg x 2  detect 5m  switch 10m  succeeds 90% else 2h  serves 50% for 1h }
+		quorum config { etcd x 3  elect 1m }
+		service shop { needs db recovers in 20m  needs config  deploys 1/d bad 5% detect 20m rollback 30m }`, nil)
+	for _, k := range []Kind{
+		failureDetection, repair, detection, switchTime, manualFailover, reducedService, election, recovery, deployDetection, rollback,
+	} {
+		i := slices.IndexFunc(all, func(d *Dial) bool { return d.What == k.What })
+		if i < 0 || len(all[i].Rungs) == 0 || slices.ContainsFunc(all[i].Rungs, func(r Rung) bool { return r.Raises }) {
+			t.Errorf("no dial lowers the %s its owner", k.What)
+		}
+	}
+}

@@ -32,3 +32,21 @@ func TestLengthening(t *testing.T) {
 		}
 	}
 }
+
+// TestOutagesOf has a service with bad deploys and a standby of the same name.
+func TestOutagesOf(t *testing.T) {
+	rollback, switchTime := dist.Fixed{Time: 600}, dist.Fixed{Time: 30}
+	sys := &model.System{
+		Nodes:   []model.Node{model.NewNode(model.Service), model.NewNode(model.Standby)},
+		Deploys: []model.Deploys{{Rollback: rollback}},
+	}
+	sys.Nodes[0].Name = "db"
+	sys.Nodes[0].Deploys = 0
+	sys.Nodes[1].Name = "db"
+	sys.Nodes[1].Waiting = &model.Waiting{Switch: switchTime}
+	for cause, want := range map[string]dist.Law{model.DeploysCause: rollback, model.TakeoverCause: switchTime} {
+		if got := outagesOf(sys, model.Event{Name: "db", Cause: cause}, nil); len(got) != 1 || got[0].repair != want {
+			t.Errorf("%s: got %+v, want the time %v", cause, got, want)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/report/reporttest"
@@ -69,5 +70,25 @@ func TestCheckWidth(t *testing.T) {
 	for _, columns := range []int{80, 100} {
 		c := New(judged(true), nil)
 		reporttest.Fits(t, c.Text(layout.NewStyle(columns, false)), columns, c.Reports[0].PlanCommand(""))
+	}
+}
+
+// TestMetOnAverage checks that the row of an SLO which some windows miss keeps its value, and says how it is met.
+func TestMetOnAverage(t *testing.T) {
+	sys := reporttest.Shop()
+	q := &model.Requirement{Text: "require shop.availability >= 99.9%", Measure: model.Availability, AtLeast: true, Bound: model.ProbOf(0.999)}
+	c := Check{Report: report.New("check", report.Input{File: "shop.nines"}, sys)}
+	c.SetResults([]model.Result{reporttest.Result("shop", 5e-4, model.Year)})
+	c.SetVerdicts([]model.Verdict{{Requirement: q, Status: model.Pass, Value: new(model.Share(q.Measure, model.ProbOf(5e-4).Not()))}})
+	value := c.Rows()[0].Answer[0]
+	c.SetRisks([]judge.Risk{{
+		Target:       sys.Targets[0],
+		Allowed:      1e-3,
+		Window:       judge.UsualWindow,
+		Requirements: []string{q.Text},
+		Values:       []model.Value{{Measure: model.WindowMiss, Method: model.Simulated, Value: 0.07, Low: 0.06, High: 0.08, Bounded: true}},
+	}}, 1)
+	if got := c.Rows()[0].Answer[0]; !strings.HasPrefix(value, "99.95") || got != value+", met on average" {
+		t.Errorf("got %q, and %q without the windows", got, value)
 	}
 }
