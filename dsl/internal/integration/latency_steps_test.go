@@ -304,7 +304,9 @@ func TestStalls(t *testing.T) {
 		"service a { runs mute x 3 }  service s { calls a timeout 1s retry 1 }": 0.01,
 		"service s { runs hung x 3 timeout 1s }":                                0, // the steps have these pauses
 		"service s { calls hung timeout 1s }":                                   0,
-		"service s { calls hung timeout 1s retry 1 }":                           0.002,
+		"service s { calls hung timeout 1s retry 1 }":                           0,
+		"service s { runs hung x 3 timeout 1s retry 1 }":                        0,
+		"service s { runs hung x 3 timeout 1s retry 1 deadline 5s }":            2 * 0.002,
 		"service s { runs hung x 3 timeout 1s health check every 1m fall 3 }":   0.002,
 		"service a { runs hung x 1 }  service s { calls a timeout 1s retry 1 }": 0.002,
 	} {

@@ -190,7 +190,7 @@ func (f *stepFinder) hiddenWaitAt(node int, isRetried bool) hiddenWait {
 		longest += below.longest
 	}
 	switch {
-	case n.Kind == model.Leaf && f.unansweredShare(n.Part, nil) > 0:
+	case n.Kind == model.Leaf && f.unansweredShare(n.Part, nil, true) > 0:
 		whens = append(whens, f.predicate(model.Predicate{Kind: model.IsSilent, Node: node}))
 		longest = math.Inf(1)
 	case n.Kind == model.Pool && n.Health.Wait() > 0:

@@ -1,6 +1,7 @@
 package latency
 
 import (
+	"math"
 	"slices"
 
 	"nines/dsl/internal/lower"
@@ -59,12 +60,9 @@ func (f *stepFinder) hangShare(node int) float64 {
 	share := 0.0
 	switch n.Kind {
 	case model.Leaf:
-		share = f.unansweredShare(n.Part, nil)
+		share = f.unansweredShare(n.Part, nil, true)
 	case model.Pool:
-		for _, member := range n.Children {
-			share = max(share, f.unansweredShare(f.written.Nodes[member].Part, n.Health))
-		}
-		share *= float64(min(n.Retry+1, len(n.Children)))
+		share = f.unansweredAtPool(n, true)
 	default:
 		for _, child := range n.Children {
 			share += f.hangShare(child)
@@ -74,14 +72,24 @@ func (f *stepFinder) hangShare(node int) float64 {
 	return f.hangShares[node]
 }
 
+// unansweredAtPool returns an upper bound on the share of requests that meet a silent failure in any try at a pool, or
+// a hang if withHangs is set.
+func (f *stepFinder) unansweredAtPool(pool *model.Node, withHangs bool) float64 {
+	share := 0.0
+	for _, member := range pool.Children {
+		share = max(share, f.unansweredShare(f.written.Nodes[member].Part, pool.Health, withHangs))
+	}
+	return min(1, share*float64(min(pool.Retry+1, len(pool.Children))))
+}
+
 // unansweredShare returns an upper bound on the share of time in which a part gets requests, but answers nothing. h
 // holds the settings of its pool, or is nil.
-func (f *stepFinder) unansweredShare(part int, h *model.Health) float64 {
+func (f *stepFinder) unansweredShare(part int, h *model.Health, withHangs bool) float64 {
 	share := 0.0
 	for _, around := range f.written.WithEnclosing(part) {
 		p := &f.written.Parts[around]
 		for _, m := range p.DeclaredModes() {
-			if m.Kind.Info().First != model.Lost {
+			if m.Kind.Info().First != model.Lost || m.Kind == model.FailHang && !withHangs {
 				continue
 			}
 			if m.Detect == nil || m.Inspection != nil {
@@ -102,24 +110,65 @@ func (f *stepFinder) canHang(node int) bool {
 	return slices.ContainsFunc(f.written.PartsBehind(node), func(part int) bool { return lower.HasHangs(&f.written.Parts[part]) })
 }
 
-// addPauses makes tries wait for the hangs of the given replicas, which have one latency. It returns false if that is
-// not all that hangs do to the request: they must be the replicas' own hangs, and must not cause a retry or a removal.
-func (f *stepFinder) addPauses(tries *model.Tries, replicas []int, h *model.Health, latency dist.Law, wait float64) bool {
+// pausesOf returns the hangs of the given replicas, which have one latency. It returns nil if a wait is not all that
+// hangs do to a try: they must be the replicas' own hangs, and must not cause a removal.
+func (f *stepFinder) pausesOf(replicas []int, h *model.Health, latency dist.Law, wait float64) (pauses []model.Pause) {
 	first := &f.written.Nodes[replicas[0]]
-	if first.Kind != model.Leaf || tries.Retry > 0 || h.Removes() {
-		return false
+	if first.Kind != model.Leaf || h.Removes() {
+		return nil
 	}
 	p := &f.written.Parts[first.Part]
 	for _, replica := range replicas {
 		part := f.written.Nodes[replica].Part
 		hangs := func(domain int) bool { return lower.HasHangs(&f.written.Parts[domain]) }
 		if f.written.Parts[part].Template != p.Template || slices.ContainsFunc(f.written.Enclosing(part), hangs) {
-			return false
+			return nil
 		}
 	}
 	for _, m := range lower.HangsOf(p) {
 		longest := lower.LongestOutwaited(lower.HangsOf(p), latency, wait)
-		tries.Pauses = append(tries.Pauses, model.Pause{Every: m.Every.Mean(), Lasts: m.Detect, Longest: longest})
+		pauses = append(pauses, model.Pause{Every: m.Every.Mean(), Lasts: m.Detect, Longest: longest})
+	}
+	return pauses
+}
+
+// onlyRetriesHangs reports whether a hang that outlasts the timeout of a pool costs nothing but one try. Otherwise it
+// can fail the request in another way, so that the successful requests meet fewer hangs than all requests do.
+func (f *stepFinder) onlyRetriesHangs(pool int) bool {
+	n := &f.written.Nodes[pool]
+	hasShare := slices.ContainsFunc(f.graph.LimitedPools, func(g lower.LimitedGroup) bool { return g.Node == pool })
+	if n.K > 1 || n.Health.Deadline > 0 || hasShare || f.sys.Nodes[pool].Loads != nil {
+		return false
+	}
+	isMember := map[int]bool{}
+	for _, member := range n.Children {
+		isMember[member] = true
+	}
+	for node := range f.written.Nodes {
+		if node != pool && slices.ContainsFunc(f.written.Nodes[node].Children, func(child int) bool { return isMember[child] }) {
+			return false
+		}
 	}
 	return true
+}
+
+// addLongHangs counts the tries at a pool as timeouts if they find more of a hang left than they can outwait.
+func addLongHangs(tries *model.Tries) {
+	hung, long := 0.0, 0.0 // in seconds for each second without a hang
+	for _, p := range tries.Pauses {
+		excess, _ := dist.Integrate(p.Lasts.Survival, p.Longest, math.Inf(1), dist.Breaks(p.Lasts))
+		hung += p.Lasts.Mean() / p.Every
+		long += excess / p.Every
+	}
+	share := long / (1 + hung)
+	tries.Succeeds *= 1 - share
+	tries.Rejected *= 1 - share
+	tries.TimesOut += share * (1 - tries.TimesOut)
+}
+
+// errorsAfterRetries returns the share of requests whose tries all fail, and one particular try with an error.
+// The steps for failed requests leave out that this error may come after a hang.
+func errorsAfterRetries(tries *model.Tries) float64 {
+	errors := tries.Fails + tries.Rejected
+	return errors * math.Pow(errors+tries.TimesOut, float64(tries.Retry))
 }

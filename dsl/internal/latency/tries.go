@@ -26,8 +26,13 @@ func (f *stepFinder) poolStep(node int) int {
 		}
 		return f.withStalls(f.oneOf(members, len(members)), stalls)
 	}
-	hasPauses := f.addPauses(first, n.Children, n.Health, f.steps[members[0]].Law, timeout)
-	if first.Retry > 0 || !hasPauses && f.canHang(node) {
+	if first.Retry == 0 || f.canHang(node) && f.onlyRetriesHangs(node) {
+		first.Pauses = f.pausesOf(n.Children, n.Health, f.steps[members[0]].Law, timeout)
+	}
+	if first.Pauses != nil {
+		first.Members = n.Children
+		members = members[:1] // they are all alike
+	} else if first.Retry > 0 || f.canHang(node) {
 		stalls = f.hangShare(node)
 	}
 	for i, member := range members {
@@ -37,10 +42,15 @@ func (f *stepFinder) poolStep(node int) int {
 			tries.Members = n.Children
 			tries.Needed = max(tries.Needed, tries.Retry+1)
 		}
+		if tries.Retry > 0 && first.Pauses != nil {
+			tries.Pauses = first.Pauses
+			addLongHangs(tries)
+			stalls = f.unansweredAtPool(n, false) + f.hangShare(node)*errorsAfterRetries(tries)
+		}
 		members[i] = f.repeated(node, tries, member)
 	}
 	step := f.oneOf(members, len(members))
-	if n.Health.Deadline > timeout && first.Pauses == nil { // with pauses there is one try, which ends in time
+	if n.Health.Deadline > timeout && first.Pauses == nil { // with pauses and a deadline, there is only one try
 		step = f.repeated(node, &model.Tries{Timeout: n.Health.Deadline}, step)
 	}
 	return f.withStalls(step, stalls)
@@ -125,17 +135,23 @@ func (f *stepFinder) callStep(node int) int {
 	case timeout == 0 && n.Call.Retry == 0:
 		return roundTrip
 	}
-	once := &model.Tries{Retry: n.Call.Retry, Timeout: timeout}
+	var pauses []model.Pause
+	if timeout > 0 {
+		pauses = f.pausesOf(n.Children, nil, f.written.AnswersIn(callee), lower.WaitAtCallee(f.sys, n.Call))
+	}
 	stalls := 0.0
-	hasPauses := f.addPauses(once, []int{callee}, nil, f.written.AnswersIn(callee), lower.WaitAtCallee(f.sys, n.Call))
-	if n.Call.Retry > 0 && f.graph.MisroutedMembers(callee) != nil || timeout > 0 && !hasPauses && f.canHang(callee) {
+	if n.Call.Retry > 0 && f.graph.MisroutedMembers(callee) != nil || timeout > 0 && pauses == nil && f.canHang(callee) {
 		stalls = f.hangShare(callee)
 	}
 	var ways []way
 	if n.Call.Retry == 0 { // the losses do not change the time of a success
+		once := &model.Tries{Timeout: timeout, Pauses: pauses}
+		if pauses != nil {
+			once.Members = n.Children
+		}
 		ways = []way{{when: f.always(), steps: []int{f.repeated(node, once, roundTrip)}}}
 	} else {
-		ways = f.retriedCall(node, roundTrip)
+		ways = f.retriedCall(node, roundTrip, pauses)
 	}
 	step := f.stepFor(ways)
 	if answer := f.step(callee); timeout > 0 && f.branches[answer] { // roundTrip has only the usual way
@@ -146,7 +162,7 @@ func (f *stepFinder) callStep(node int) int {
 }
 
 // retriedCall returns the ways in which a call with retries succeeds, one for each state of the pools behind it.
-func (f *stepFinder) retriedCall(node, roundTrip int) (ways []way) {
+func (f *stepFinder) retriedCall(node, roundTrip int, pauses []model.Pause) (ways []way) {
 	n := &f.written.Nodes[node]
 	for _, state := range f.graph.CallStates(node, n.Call) {
 		var steps []int
@@ -157,7 +173,14 @@ func (f *stepFinder) retriedCall(node, roundTrip int) (ways []way) {
 			}
 			tries.Members = f.graph.MisroutedMembers(n.Children[0])
 			tries.Needed = len(tries.Members)
-			steps = append(steps, f.repeated(node, tries, roundTrip, f.calleeGivingUp(n.Call, state, false)))
+			stalls := 0.0
+			if pauses != nil {
+				tries.Pauses = pauses
+				tries.Members = n.Children
+				stalls = f.hangShare(node) * errorsAfterRetries(tries)
+			}
+			step := f.repeated(node, tries, roundTrip, f.calleeGivingUp(n.Call, state, false))
+			steps = append(steps, f.withStalls(step, stalls))
 		}
 		ways = append(ways, way{when: f.isIn(state), steps: []int{f.oneOf(steps, 1)}})
 	}

@@ -92,7 +92,10 @@ func TestLatencyOfStalls(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
 	const pod = "component pod { hangs every 10m for fixed(2s)  answers in fixed(50ms) }\n"
 	for _, text := range []string{
-		pod + "service shop { runs pod x 3 retry 1 timeout 1s }",
+		pod + "service shop { runs pod x 3 retry 1 timeout 1s deadline 3s }",
+		pod + "service shop { runs 2 of pod x 3 retry 1 timeout 1s }",
+		strings.Replace(pod, "}", "capacity 50% }", 1) + "service shop { runs pod x 3 retry 1 timeout 1s }",
+		strings.Replace(pod, "}", "capacity 50 rps }", 1) + "service shop { demand 90 rps  runs pod x 3 retry 1 timeout 1s }",
 		pod + "service shop { runs pod x 3 timeout 5s health check every 1m fall 3 }",
 		pod + "service api { runs pod x 3 }\nservice shop { calls api timeout 5s retry 1 }",
 		pod + `component canned { never fails  answers in fixed(10ms) }
@@ -183,7 +186,7 @@ func TestUndecidedLatency(t *testing.T) {
 			"a hang or a silent failure|failed request to `api`", "`answers in`", 0.1},
 		{pod + "service shop { runs pod x 9 retry 1 }", "a hang or a silent failure", "`answers in`", 0.105},
 		{`component pod { fails every 1h repair 1h  errors 10%  answers in fixed(100ms) }
-			service shop { runs pod x 6 retry 5 timeout 1s }`, "while replicas are down", "`answers in`", 0.027},
+			service shop { runs pod x 6 retry 5 timeout 1s }`, "while replicas are down", "`answers in`", math.Pow(0.55, 6)},
 	} {
 		v := decideLatency(t, test.model+"\nrequire shop answers within 250ms with 95%", DecideOptions{})
 		if v.Status != model.Undecided || v.Open || !regexp.MustCompile(test.reason).MatchString(v.Reason) || !strings.Contains(v.Help, test.help) {

@@ -15,21 +15,38 @@ const maxSuspects = 12
 // which the fewest requests would be slow on the route that has the most. It returns nil if no step takes time.
 func (c *Calculation) SlowestStep(a Answer) *model.LatencyStep {
 	r := c.routes[slices.Index(a.slowByRoute, slices.Max(a.slowByRoute))]
+	slowWith := func(step int, changed model.LatencyStep) float64 {
+		steps := slices.Clone(c.steps)
+		steps[step] = changed
+		return newTimer(steps, firstGrid).slow(len(steps)-1, r.choice, c.limit).low
+	}
 	var slowest *model.LatencyStep
 	fewest := 2.0
 	for _, step := range c.suspects(r.choice) {
-		steps := slices.Clone(c.steps)
-		if s := &steps[step]; s.Tries != nil {
-			s.Tries = &model.Tries{Timeout: s.Tries.Timeout}
-			if c.steps[step].Tries.Exhausted {
-				*s = model.LatencyStep{}
-			}
-		} else {
-			s.Law = dist.Fixed{}
+		s := c.steps[step]
+		instant := s
+		switch {
+		case s.Tries == nil:
+			instant.Law = dist.Fixed{}
+		case s.Tries.Exhausted:
+			instant = model.LatencyStep{}
+		default:
+			instant.Tries = &model.Tries{Timeout: s.Tries.Timeout}
 		}
-		if slow := newTimer(steps, firstGrid).slow(len(steps)-1, r.choice, c.limit).low; slow < fewest {
-			fewest = slow
-			slowest = &c.steps[step]
+		slow := slowWith(step, instant)
+		if slow >= fewest {
+			continue
+		}
+		fewest = slow
+		slowest = &s
+		if s.Tries != nil && s.Tries.Retry > 0 && s.Tries.Pauses != nil {
+			retries := *s.Tries
+			retries.Pauses = nil
+			instant.Tries.Pauses = s.Tries.Pauses
+			s.Tries = &retries
+			if slowWith(step, s) <= slowWith(step, instant) { // the hangs make more requests slow than the retries
+				slowest = &c.steps[step]
+			}
 		}
 	}
 	return slowest

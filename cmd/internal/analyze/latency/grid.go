@@ -176,7 +176,7 @@ func (g grid) within(s spread, timeout, share float64) spread {
 	excess := s.total() - 1
 	switch {
 	case s.cells == nil:
-	case g.roundsUp && excess < 0 && isWithin(timeout, g.limit):
+	case excess < 0 && isWithin(timeout, g.limit):
 		s.cells[g.cellOf(timeout)] -= excess
 	case !g.roundsUp && excess > 0:
 		s = spread{cells: g.rounded(s)}

@@ -73,7 +73,7 @@ func New(sys *model.System, q *model.Requirement) (*Calculation, error) {
 	c := &Calculation{System: s.System, routing: r, limit: q.Within, allowed: q.Bound.Q, pools: map[int]int{}}
 	targetOf := map[string]int{}
 	for _, step := range (choice{}).reached(r.steps) {
-		if tries := r.steps[step].Tries; tries != nil && tries.Members != nil {
+		if tries := r.steps[step].Tries; tries != nil && tries.Needed > 0 {
 			key := fmt.Sprint(tries.Needed, tries.Members)
 			if _, known := targetOf[key]; !known {
 				targetOf[key] = s.addTarget(s.atLeast(tries.Needed, tries.Members))
@@ -108,17 +108,18 @@ func (c *Calculation) Answer(down []model.Value) Answer {
 	most := c.late(highs, others.high, down)
 	optimistic, pessimistic := c.late(middles, others.low, down), c.late(middles, others.high, down)
 	widths.add(tooManyBranches, pessimistic.Value-optimistic.Value)
-	poolMargin, pauseMargin, stalls := c.poolMargin(down), c.pauseMargin(), c.stalls()
+	poolMargin, stalls := c.poolMargin(down), c.stalls()
+	fewer, more := c.pauseMargins()
 	widths.add(membersDown, 2*poolMargin)
-	widths.add(hangs, 2*pauseMargin+stalls)
-	margin := poolMargin + pauseMargin
+	widths.add(hangs, fewer+more+stalls)
+	below, above := poolMargin+fewer, poolMargin+more+stalls
 	a.Value = valueOf(model.Estimate{
 		Value: clamp((optimistic.Value + pessimistic.Value) / 2),
-		Low:   clamp(fewest.Low - margin),
-		High:  clamp(most.High + margin + stalls),
+		Low:   clamp(max(fewest.Low-below, down[0].Bounds().Low)), // a failed request is late in any case
+		High:  clamp(most.High + above),
 	}, down)
 	// These bounds would remain if the inputs were exact.
-	own := interval{low: fewest.Value - margin, high: most.Value + margin + stalls}
+	own := interval{low: max(fewest.Value-below, a.Failed), high: most.Value + above}
 	widthOfInputs := pessimistic.High - pessimistic.Low
 	if widthOfInputs == 0 || own.low <= c.allowed && c.allowed <= own.high && own.width() > widthOfInputs {
 		a.Doubt = widths.widest()

@@ -75,7 +75,7 @@ func TestRareRoutesLeaveTheGridFine(t *testing.T) {
 
 // TestDoubtOnlyIfExactInputsCannotDecide has answers that are all in time, so the late requests are the 10 % that fail.
 // Hangs may add 4 %. Half of the first tries fail, and may lack a retry for 2 % of the time, which is 1 % either way.
-// With exact inputs, 9 % to 15 % would thus be late.
+// With exact inputs, 10 % to 15 % would thus be late, because no failed request is in time.
 func TestDoubtOnlyIfExactInputsCannotDecide(t *testing.T) {
 	steps := []model.LatencyStep{
 		{Law: dist.Fixed{}},
@@ -86,12 +86,12 @@ func TestDoubtOnlyIfExactInputsCannotDecide(t *testing.T) {
 		allowed, inputError float64
 		wantsDoubt          bool
 	}{
-		{allowed: 0.089, inputError: 0.005},
-		{allowed: 0.091, inputError: 0.005, wantsDoubt: true},
+		{allowed: 0.099, inputError: 0.005},
+		{allowed: 0.101, inputError: 0.005, wantsDoubt: true},
 		{allowed: 0.149, inputError: 0.005, wantsDoubt: true},
 		{allowed: 0.151, inputError: 0.005},
-		{allowed: 0.12, inputError: 0.029, wantsDoubt: true},
-		{allowed: 0.12, inputError: 0.031}, // the inputs leave more open than the calculation
+		{allowed: 0.12, inputError: 0.024, wantsDoubt: true},
+		{allowed: 0.12, inputError: 0.026}, // the inputs leave more open than the calculation
 		{allowed: 0.2, wantsDoubt: true},   // they cannot be more precise
 	} {
 		c := &Calculation{routing: findRoutes(steps), limit: 1, allowed: test.allowed, pools: map[int]int{1: 1}}
@@ -101,7 +101,7 @@ func TestDoubtOnlyIfExactInputsCannotDecide(t *testing.T) {
 		if (got.Doubt != nil) != test.wantsDoubt || got.Doubt != nil && *got.Doubt != hangs {
 			t.Errorf("%+v: got the doubt %v", test, got.Doubt)
 		}
-		low, high := 0.09-test.inputError, 0.15+test.inputError
+		low, high := 0.1-test.inputError, 0.15+test.inputError
 		if late := got.Value.Complement; math.Abs(late.Low-low) > 1e-9 || math.Abs(late.High-high) > 1e-9 {
 			t.Errorf("%+v: %g to %g are late, want %g to %g", test, late.Low, late.High, low, high)
 		}

@@ -65,11 +65,36 @@ func (c *Calculation) poolMargin(down []model.Value) float64 {
 	return sumOver(failedTries, func(target int) float64 { return down[target].Bounds().High })
 }
 
-// pauseMargin bounds the error from treating the pauses at a step as independent, if a request can take it repeatedly.
-func (c *Calculation) pauseMargin() float64 {
-	counts := visits(c.steps, func(s *model.LatencyStep) bool { return s.Tries != nil && s.Tries.Pauses != nil })
-	maps.DeleteFunc(counts, func(_ int, count float64) bool { return count == 1 })
-	return sumOver(counts, func(step int) float64 { return pausedShare(c.steps[step].Tries.Pauses) })
+// pauseMargins bounds the error from giving a request an independent hang at each visit to the same components. It
+// outwaits a hang only once, so fewer requests may be late. More may be, if a retry has got around a hang that goes on.
+func (c *Calculation) pauseMargins() (fewer, more float64) {
+	waits := map[int]float64{}   // by first member: the most requests that one visit delays
+	retried := map[int]float64{} // the same for the visits to a pool with retries
+	repeats := mostPerRequest(c.steps, func(step int) (int, float64) {
+		tries := c.steps[step].Tries
+		if tries == nil || tries.Pauses == nil {
+			return 0, 0
+		}
+		key := tries.Members[0]
+		waits[key] = max(waits[key], pausedShare(tries.Pauses))
+		if tries.Needed > 0 {
+			retried[key] = max(retried[key], float64(tries.Retry+1)*hungShare(tries.Pauses))
+		}
+		return key, 1
+	})
+	for key := range repeats {
+		repeats[key]--
+	}
+	fewer = sumOver(repeats, func(key int) float64 { return max(waits[key], retried[key]) })
+	return fewer, sumOver(repeats, func(key int) float64 { return retried[key] })
+}
+
+// hungShare returns how many tries meet a hang, for each try that meets none.
+func hungShare(pauses []model.Pause) (share float64) {
+	for _, p := range pauses {
+		share += p.Lasts.Mean() / p.Every
+	}
+	return share
 }
 
 // stalls bounds the share of requests that wait for a hang for a time that no step has. Any of them may be late.

@@ -32,17 +32,24 @@ func TestStallsOfOneRequest(t *testing.T) {
 func TestRepeatedPausesWidenTheAnswer(t *testing.T) {
 	pauses := []model.Pause{{Every: 100, Lasts: dist.Fixed{Time: 2}, Longest: 5}}
 	for _, test := range []struct {
-		visits []int
-		margin float64
+		visits      []int
+		fewer, more float64
 	}{
 		{visits: []int{1}},
-		{visits: []int{1, 1}, margin: 2 * 0.02},
+		{visits: []int{1, 3}},
+		{visits: []int{1, 1}, fewer: 0.02},
+		{visits: []int{1, 2, 3}, fewer: 0.02},
+		{visits: []int{4}},
+		{visits: []int{4, 4}, fewer: 2 * 0.02, more: 2 * 0.02},
 	} {
-		steps := []model.LatencyStep{fixed(1), {Steps: []int{0}, Tries: &model.Tries{Timeout: 6, Pauses: pauses}}, {Steps: test.visits}}
-		c := &Calculation{routing: findRoutes(steps), limit: 60}
-		late := c.Answer([]model.Value{{Value: 0.25, Method: model.Exact}}).Value.Not().Bounds()
-		if !isNear(late.Value, 0.25) || late.High-late.Low < 2*test.margin-1e-9 || late.High-late.Low > 2*test.margin+1e-9 {
-			t.Errorf("%+v: got %+v", test, late)
+		call := func(member int) model.LatencyStep {
+			return model.LatencyStep{Steps: []int{0}, Tries: &model.Tries{Timeout: 6, Pauses: pauses, Members: []int{member}}}
+		}
+		pool := model.LatencyStep{Steps: []int{0}, Tries: &model.Tries{Retry: 1, Pauses: pauses, Members: []int{2, 3}, Needed: 2}}
+		steps := []model.LatencyStep{fixed(1), call(0), call(0), call(1), pool, {Steps: test.visits}}
+		c := &Calculation{routing: findRoutes(steps)}
+		if fewer, more := c.pauseMargins(); !isNear(fewer, test.fewer) || !isNear(more, test.more) {
+			t.Errorf("%+v: got %g and %g", test, fewer, more)
 		}
 	}
 }

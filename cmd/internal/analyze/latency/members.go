@@ -64,11 +64,13 @@ func (t *timer) extremeOf(steps []int, c choice, g grid, chosen map[int]spread) 
 	return result
 }
 
-// commonRetries returns the Tries of the first member if all have equally many retries, and otherwise nil.
+// commonRetries returns the Tries of the first member if all have equally many retries, and otherwise nil. A step with
+// Pauses is a whole call or pool, so its tries go to no other member.
 func (t *timer) commonRetries(members []int) *model.Tries {
 	first := t.steps[members[0]].Tries
 	for _, member := range members {
-		if tries := t.steps[member].Tries; tries == nil || tries.Retry == 0 || tries.Retry != first.Retry || tries.Exhausted != first.Exhausted {
+		tries := t.steps[member].Tries
+		if tries == nil || tries.Pauses != nil || tries.Retry == 0 || tries.Retry != first.Retry || tries.Exhausted != first.Exhausted {
 			return nil
 		}
 	}

@@ -137,13 +137,10 @@ func (t *timer) longest(step int, c choice) float64 {
 		case s.Unknown != "" && s.Steps == nil:
 			times[i] = math.Inf(1)
 		case s.Tries != nil && s.Tries.Timeout > 0:
-			if s.Tries.Exhausted {
+			if s.Tries.Exhausted || s.Tries.Pauses != nil {
 				times[i] = s.Tries.Timeout
 			}
 			times[i] = float64(s.Tries.Retry)*s.Tries.Timeout + min(times[i], s.Tries.Timeout)
-			if s.Tries.Pauses != nil {
-				times[i] += s.Tries.Pauses[0].Longest
-			}
 		case s.Tries != nil:
 			times[i] *= float64(s.Tries.Retry + 1)
 		}
@@ -203,11 +200,10 @@ func (t *timer) spreadOf(step int, c choice, g grid, chosen map[int]spread) spre
 		}
 	case s.Shares != nil:
 		result = t.ofMembers(s, c, g, chosen)
+	case s.Tries != nil && s.Tries.Pauses != nil:
+		result = t.paused(step, c, g, chosen)
 	case s.Tries != nil:
 		result = t.tryOf(step, c, g, chosen).repeated(g, s.Tries)
-		if s.Tries.Pauses != nil {
-			result = paused(g, result, s.Tries.Pauses)
-		}
 	default:
 		for i, share := range s.Branch.Shares {
 			result = g.mix(result, t.spreadOf(inner[i], c, g, chosen), share.P)
@@ -260,19 +256,25 @@ func failedShare(tries *model.Tries) float64 {
 
 // tryOf returns one try of a step with Tries.
 func (t *timer) tryOf(step int, c choice, g grid, chosen map[int]spread) try {
-	tries := *t.steps[step].Tries
-	roundTrip := t.inTime(step, g, t.spreadOf(t.steps[step].Steps[0], c, g, chosen))
-	x := try{succeeds: tries.Succeeds, fails: failedShare(&tries), last: roundTrip}
+	s := &t.steps[step]
+	roundTrip := t.inTime(step, g, t.spreadOf(s.Steps[0], c, g, chosen))
+	var givenUp spread
+	if s.Tries.GivesUp > 0 {
+		givenUp = g.capped(t.spreadOf(s.Steps[1], c, g, chosen), s.Tries.Timeout)
+	}
+	return g.newTry(s.Tries, roundTrip, at(0, 1), givenUp)
+}
+
+// newTry returns one of the tries, given the times of an answer, of a rejection, and of a callee that gives up.
+func (g grid) newTry(tries *model.Tries, roundTrip, rejection, givenUp spread) try {
+	x := try{succeeds: tries.Succeeds, fails: failedShare(tries), last: roundTrip}
 	x.ends = x.succeeds
 	if x.fails == 0 {
 		return x
 	}
-	var givenUp spread
-	if tries.GivesUp > 0 {
-		givenUp = g.capped(t.spreadOf(t.steps[step].Steps[1], c, g, chosen), tries.Timeout)
-	}
 	failure := func(rejected, timesOut, fails float64) spread {
-		withoutAnswer := g.mix(at(0, rejected/x.fails), at(tries.Timeout, 1), timesOut/x.fails)
+		withoutAnswer := g.mix(spread{}, rejection, rejected/x.fails)
+		withoutAnswer = g.mix(withoutAnswer, at(tries.Timeout, 1), timesOut/x.fails)
 		withoutAnswer = g.mix(withoutAnswer, givenUp, tries.GivesUp/x.fails)
 		return g.mix(withoutAnswer, roundTrip, fails/x.fails)
 	}
@@ -305,11 +307,9 @@ func (x try) repeated(g grid, tries *model.Tries) spread {
 		}
 		return total
 	}
-	succeeds := max(x.succeeds, negligible)
-	through := -math.Expm1(float64(tries.Retry+1) * math.Log1p(-succeeds))
 	failedTry := g.mix(spread{}, x.failure, x.fails)
 	var wait spread // the time before the last try
-	failed := at(0, succeeds/through)
+	failed := at(0, x.atOnce(tries.Retry))
 	for count := 0; ; count++ {
 		wait = g.mix(wait, failed, 1)
 		if count == tries.Retry || failed.total() < negligible {
@@ -319,31 +319,8 @@ func (x try) repeated(g grid, tries *model.Tries) spread {
 	}
 }
 
-// paused returns the distribution of the time of a successful request that may first wait for the end of a hang. By
-// renewal theory, the share of requests that find the time r left of a hang is proportional to P(hang > r) / Every.
-func paused(g grid, answer spread, pauses []model.Pause) spread {
-	cells := make([]float64, g.size())
-	for _, p := range pauses {
-		breaks := dist.Breaks(p.Lasts)
-		for i := 1; i < len(cells) && g.timeOf(i-1) < p.Longest; i++ {
-			time, _ := dist.Integrate(p.Lasts.Survival, g.timeOf(i-1), min(g.timeOf(i), p.Longest), breaks)
-			if g.roundsUp {
-				cells[i] += time / p.Every
-			} else {
-				cells[i-1] += time / p.Every
-			}
-		}
-	}
-	wait := spread{atoms: at(0, 1).atoms, cells: cells}
-	return g.mix(spread{}, g.sum(wait, answer), 1/(1+pausedShare(pauses)))
-}
-
-// pausedShare returns how many requests outwait a hang, for each request that meets none.
-func pausedShare(pauses []model.Pause) float64 {
-	share := 0.0
-	for _, p := range pauses {
-		time, _ := dist.Integrate(p.Lasts.Survival, 0, p.Longest, dist.Breaks(p.Lasts))
-		share += time / p.Every
-	}
-	return share
+// atOnce returns the share of the successful requests that need none of their retries.
+func (x try) atOnce(retries int) float64 {
+	succeeds := max(x.succeeds, negligible)
+	return succeeds / -math.Expm1(float64(retries+1)*math.Log1p(-succeeds))
 }
