@@ -66,6 +66,7 @@ const (
 	retryAfterHang      Shortcut = "retry-after-hang"
 	meanDelays          Shortcut = "mean-delays"
 	separateStages      Shortcut = "separate-stages"
+	UnknownStarts       Shortcut = "unknown-starts"
 )
 
 // A source says where the best or the worst case of a shortcut comes from.
@@ -126,6 +127,7 @@ var shortcuts = map[Shortcut]struct {
 	retryAfterHang:      {why: model.RetryAfterHang, best: asCompiled, worst: estimated},
 	meanDelays:          {why: model.DetectionTimes, best: estimated, worst: estimated},
 	separateStages:      {why: model.SeparateStages, best: estimated, worst: estimated},
+	UnknownStarts:       {why: model.UnknownStarts, best: recompiled, worst: recompiled},
 }
 
 // Shortcuts yields all shortcuts, in no particular order.

@@ -34,6 +34,7 @@ type Builder struct {
 	unlimitedGroups  []unlimitedGroup   // the groups in which the percentage capacity of a member has no effect
 	namedPools       []namedPool
 	inheritedWaits   []startWait
+	spareTriggers    map[int]trigger          // by leaf of a part with `fails to start`; see BoundStarts
 	inheritedTraffic map[int]inheritedTraffic // by node of a target
 	Latency          *latency.Analysis
 }
@@ -48,6 +49,7 @@ func New(p *parts.Builder, traffic *lower.Traffic) *Builder {
 		FailoverGroups: map[int]*symbols.Symbol{},
 		ServiceHours:   map[int]*model.Hours{},
 		alternativeIn:  map[*syntax.Members]*syntax.Members{},
+		spareTriggers:  map[int]trigger{},
 		cachedNeeds:    map[int]cachedNeed{},
 	}
 }

@@ -40,6 +40,9 @@ func (b *Builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, amon
 			Help("Apply it to a component that has replicas, or list more components after `among`.")
 		return
 	}
+	if b.nodes.ShareStartFailures(parts) {
+		return
+	}
 	first := &b.Sys.Parts[parts[0]]
 	if one, other := b.unlikeParts(parts); one != nil {
 		b.reportUnlikeParts(c, share, one, other)
@@ -145,27 +148,22 @@ func failAlike(a, b *model.Part) bool {
 		return false
 	}
 	for i, match := range matchModes(a.Modes, b.Modes) {
-		if !areSimilar(a.Modes[i].Every.Mean(), b.Modes[match].Every.Mean()) {
+		if match != model.None && !areSimilar(a.Modes[i].Every.Mean(), b.Modes[match].Every.Mean()) {
 			return false
 		}
 	}
 	return true
 }
 
-// modeKinds returns the sorted kinds of the failure modes of p. Failures to start are a kind of their own.
+// modeKinds returns the sorted kinds of the failure modes of p. Failures to start have no rate to share.
 func modeKinds(p *model.Part) (kinds []int) {
 	for _, m := range p.Modes {
-		kinds = append(kinds, kindOfMode(m))
+		if m.Starts == nil {
+			kinds = append(kinds, int(m.Kind))
+		}
 	}
 	slices.Sort(kinds)
 	return kinds
-}
-
-func kindOfMode(m model.Mode) int {
-	if m.Starts != nil {
-		return model.None
-	}
-	return int(m.Kind)
 }
 
 // commonFailures matches the declared modes of the parts of s. Each result lists one mode of each part, and has the
@@ -176,6 +174,9 @@ func commonFailures(s shock, declared map[int]model.Part) []model.Strike {
 	for _, part := range s.parts {
 		modes := declared[part].Modes
 		for i, match := range matchModes(first, modes) {
+			if match == model.None {
+				continue
+			}
 			f := &failures[i]
 			f.Modes = append(f.Modes, match)
 			if every := modes[match].Every; f.Every == nil || every.Mean() > f.Every.Mean() {
@@ -183,11 +184,11 @@ func commonFailures(s shock, declared map[int]model.Part) []model.Strike {
 			}
 		}
 	}
-	return failures
+	return slices.DeleteFunc(failures, func(f model.Strike) bool { return f.Modes == nil })
 }
 
-// matchModes returns the index in others of the counterpart of each of modes. Both must have the same modeKinds. It pairs
-// modes of one kind, first by their names, and then those with the most similar times.
+// matchModes returns the index in others of the counterpart of each of modes, or None for a failure to start. Both must have
+// the same modeKinds. It pairs modes of one kind, first by their names, and then those with the most similar times.
 func matchModes(modes, others []model.Mode) []int {
 	type pair struct {
 		mode, other int
@@ -208,7 +209,7 @@ func matchModes(modes, others []model.Mode) []int {
 			if a.Name != b.Name {
 				distance += otherName
 			}
-			if kindOfMode(a) == kindOfMode(b) {
+			if a.Kind == b.Kind && a.Starts == nil && b.Starts == nil {
 				pairs = append(pairs, pair{mode: i, other: k, distance: distance})
 			}
 		}
@@ -261,6 +262,9 @@ func (b *Builder) keepIndependentFailures(common map[int]model.Prob, declared ma
 		p.Modes = nil
 		for i, m := range declared[part].Modes {
 			independent := share.Q + keptShare[partMode{part: part, mode: i}]
+			if m.Starts != nil {
+				independent = 1
+			}
 			if share.P > 0 {
 				m.Every = dist.Exponential{MeanTime: m.Every.Mean() / independent}
 			}
