@@ -1,6 +1,7 @@
 package dsl
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -25,7 +26,7 @@ func (src *Source) withAssumedRepairs(b *builder, opts Options) *builder {
 	if len(b.Graph.Unrepaired) == 0 {
 		return b
 	}
-	assumed := lower.Assumptions{Unrepaired: map[string]bool{}, Repair: lower.UsualRepair}
+	assumed := lower.Assumptions{Unrepaired: map[string]bool{}, Repair: model.UsualRepair}
 	for name := range b.Graph.Unrepaired {
 		assumed.Unrepaired[name] = true
 	}
@@ -46,6 +47,7 @@ type variation struct {
 	lower.Assumptions
 
 	differsBy func(lower.Shortcut) bool // selects the shortcuts that it is a case of; nil for the usual variation
+	key       model.Case                // has its Repair and Variant
 }
 
 // variations lists the usual way to compile b, and then all combinations of the cases of its shortcuts. Those that
@@ -67,12 +69,18 @@ func (src *Source) variations(b *builder, opts Options) []variation {
 	}
 	isAnd := func(s lower.Shortcut) bool { return s == lower.AndBeforeComma }
 	isRepair := func(s lower.Shortcut) bool { return s == lower.MissingRepairTime }
-	vary(isAnd, func(v *variation) { v.src, v.opts = src.edited(b.lint.Groupings, opts) })
+	vary(isAnd, func(v *variation) {
+		v.src, v.opts = src.edited(b.lint.Groupings, opts)
+		v.key.Variant = "grouped"
+	})
 
 	var repairs []func(*variation)
 	if b.Graph.Assumed.Unrepaired != nil {
 		for _, seconds := range lower.RepairCases(slices.Max(slices.Collect(maps.Values(b.Graph.Unrepaired)))) {
-			repairs = append(repairs, func(v *variation) { v.Repair = seconds })
+			repairs = append(repairs, func(v *variation) {
+				v.Repair = seconds
+				v.key.Repair = seconds
+			})
 		}
 	}
 	vary(isRepair, repairs...)
@@ -83,7 +91,10 @@ func (src *Source) variations(b *builder, opts Options) []variation {
 	}
 	for _, lean := range []lower.Lean{lower.Best, lower.Worst} {
 		if slices.ContainsFunc(b.Graph.Taken, func(t lower.Taken) bool { return needsLean(t.Shortcut) && t.Needs(lean) }) {
-			leans = append(leans, func(v *variation) { v.Lean = lean })
+			leans = append(leans, func(v *variation) {
+				v.Lean = lean
+				v.key.Variant += fmt.Sprint(" lean ", lean)
+			})
 		}
 	}
 	vary(needsLean, leans...)
@@ -114,11 +125,11 @@ func (src *Source) addCases(b *builder, opts Options) {
 	var usual []derive.Fingerprint
 	assumes := make([]model.Assumption, len(sys.Targets))
 	differsInLoad := make([]bool, len(sys.Targets))
-	add := func(other *model.System, differsBy func(lower.Shortcut) bool, isFor func(target int) bool) {
+	add := func(c model.Case, other *model.System, differsBy func(lower.Shortcut) bool, isFor func(target int) bool) {
 		if usual == nil {
 			usual = derive.Fingerprints(sys)
 		}
-		c := model.Case{System: other}
+		c.System = other
 		var prints []derive.Fingerprint
 		if other != nil {
 			prints = derive.Fingerprints(other)
@@ -140,7 +151,8 @@ func (src *Source) addCases(b *builder, opts Options) {
 			sys.Cases = append(sys.Cases, c)
 		}
 	}
-	var all []*builder
+	var valid []variation
+	var graphs []*lower.Graph // of valid
 	for i, v := range src.variations(b, opts) {
 		other := b
 		if i > 0 {
@@ -148,25 +160,27 @@ func (src *Source) addCases(b *builder, opts Options) {
 		}
 		switch {
 		case other != nil && !other.HasErrors():
-			all = append(all, other)
+			valid = append(valid, v)
+			graphs = append(graphs, other.Graph)
 			if i > 0 {
-				add(other.Sys, v.differsBy, func(int) bool { return true })
+				add(v.key, other.Sys, v.differsBy, func(int) bool { return true })
 			}
 		case v.src == src: // A reading that is no valid model is no case.
-			add(nil, v.differsBy, func(i int) bool { return b.firstTaken(&sys.Targets[i], v.differsBy) != nil })
+			add(v.key, nil, v.differsBy, func(i int) bool { return b.firstTaken(&sys.Targets[i], v.differsBy) != nil })
 		}
 	}
 	if b.Graph.Assumed.Unrepaired == nil && len(b.Graph.Unrepaired) > 0 { // They could not be assumed.
 		isRepair := func(s lower.Shortcut) bool { return s == lower.MissingRepairTime }
-		add(nil, isRepair, func(i int) bool { return b.unrepairedBelow(&sys.Targets[i]) != nil })
+		add(model.Case{}, nil, isRepair, func(i int) bool { return b.unrepairedBelow(&sys.Targets[i]) != nil })
 	}
-	for _, other := range all {
-		for _, best := range other.Graph.BestCases() {
+	for k, v := range valid {
+		v.key.Variant += " flawless"
+		for _, best := range graphs[k].BestCases() {
 			best.System.Cases = nil
 			if dynamics.Validate(best.System) != nil {
 				best.System = nil
 			}
-			add(best.System, nil, func(i int) bool {
+			add(v.key, best.System, nil, func(i int) bool {
 				t := &sys.Targets[i]
 				return t.Approximated && !t.Error.Known && slices.Contains(best.Targets, i)
 			})

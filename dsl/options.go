@@ -30,6 +30,7 @@ type Options struct {
 	Fix func(AssumedTime) bool
 
 	verifying bool           // the text is loaded to verify a suggested edit
+	timing    eval.Timing    // differs in some readings
 	prepare   func(*builder) // is called before each compilation; may be nil
 }
 

@@ -54,7 +54,9 @@ func (src *Source) LoadWithRequirementsOf(earlier *Source, earlierOpts, opts Opt
 			}
 		}
 		if !b.HasErrors() {
-			return src.withCases(b, opts).Sys, problems
+			b = src.withCases(b, opts)
+			src.addReadings(b, opts)
+			return b.Sys, problems
 		}
 		if len(restated.rejected) == rejectedBefore {
 			return nil, problems

@@ -12,7 +12,14 @@ import (
 type Case struct {
 	System  *System // nil if the compiler cannot build it
 	Targets []int   // the targets that the assumptions can change
+
+	// These say which assumptions differ from the usual ones, in the same way for all versions of a model.
+	Repair  float64 // the assumed repair time in seconds, or 0
+	Variant string  // names the others
 }
+
+// UsualRepair is the repair time in seconds that a system assumes where it needs one. Its cases have others.
+const UsualRepair = 3600
 
 // An Assumption says why a target has cases. It is zero for a target without any.
 type Assumption struct {

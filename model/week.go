@@ -101,6 +101,27 @@ func (h *Hours) Next(t float64) float64 {
 	return (whole+1)*Week + h.Spans[0].From
 }
 
+// Begin returns the first time of the week at which the hours begin. It is 0 if h is nil.
+func (h *Hours) Begin() float64 {
+	if h == nil {
+		return 0
+	}
+	if last := len(h.Spans) - 1; last > 0 && h.Spans[0].From == 0 && h.Spans[last].To == Week {
+		return h.Spans[1].From // The first span continues the last one.
+	}
+	return h.Spans[0].From
+}
+
+// From returns the hours of a week that starts at the time start, which must be within the week.
+func (h *Hours) From(start float64) *Hours {
+	var spans []Span
+	for _, s := range h.Spans {
+		from := math.Mod(s.From-start+Week, Week)
+		spans = append(spans, Span{From: from, To: from + s.To - s.From})
+	}
+	return NewHours(spans...)
+}
+
 // Share returns the share of the week that the hours cover. It is 1 if h is nil.
 func (h *Hours) Share() float64 { return h.Until(Week) / Week }
 

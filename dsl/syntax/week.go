@@ -30,6 +30,9 @@ type Hours struct {
 	// WholeDays helps to warn about a likely mistake. In "sat, sun 10:00-16:00", the times apply only to Sunday, so all
 	// of Saturday is covered. WholeDays is then "sat". It holds the first such item, or "" if there is none.
 	WholeDays string
+
+	// EachDay is then the schedule in which such items get the times that follow, as in "sat 10:00-16:00, sun 10:00-16:00".
+	EachDay string
 }
 
 // Date is a time that recurs every week or every day, such as "sun 02:00" or "02:00".
@@ -315,26 +318,27 @@ func (h *Hours) Parse(lex *lexer.PeekingLexer) error {
 // range, and then leaves h unchanged.
 func (h *Hours) read(r *reader) error {
 	start := r.Peek().Pos
-	var texts []string
+	var texts, withTimes []string
 	var spans []model.Span
 	// In "fri, sat, sun 10:00-16:00", the times apply only to Sunday. That is probably a mistake, so wholeDays becomes
-	// "fri". But "fri, sat" alone is fine, so "fri" waits in firstWithoutTimes until an item with times follows.
-	var wholeDays, firstWithoutTimes string
+	// "fri". But "fri, sat" alone is fine, so such items wait until an item with times follows.
+	wholeDays := ""
+	firstWaiting := 0
 	for {
 		item, err := r.scheduleItem()
 		if err != nil {
 			return err
 		}
-		if item.hasTimes {
-			if item.hasDays {
-				wholeDays = cmp.Or(wholeDays, firstWithoutTimes)
+		if item.times != "" {
+			for i := firstWaiting; item.hasDays && i < len(texts); i++ {
+				wholeDays = cmp.Or(wholeDays, texts[i])
+				withTimes[i] += " " + item.times
 			}
-			firstWithoutTimes = ""
-		} else {
-			firstWithoutTimes = cmp.Or(firstWithoutTimes, item.text)
+			firstWaiting = len(texts) + 1
 		}
 		spans = append(spans, item.spans...)
 		texts = append(texts, item.text)
+		withTimes = append(withTimes, item.text)
 		if !r.moreHours() {
 			break
 		}
@@ -345,6 +349,9 @@ func (h *Hours) read(r *reader) error {
 		Text:      strings.Join(texts, ", "),
 		Week:      *model.NewHours(spans...),
 		WholeDays: wholeDays,
+	}
+	if wholeDays != "" {
+		h.EachDay = strings.Join(withTimes, ", ")
 	}
 	return nil
 }
@@ -393,9 +400,10 @@ func (r *reader) atHoursParam() bool {
 
 // A scheduleItem is one of the comma-separated items of a weekly schedule, such as "mon-fri 08:00-18:00".
 type scheduleItem struct {
-	text              string // as it is printed
-	hasDays, hasTimes bool   // which of its two parts are written; "24/7" counts as days
-	spans             []model.Span
+	text    string // as it is printed
+	times   string // that part of text, or ""
+	hasDays bool   // "24/7" counts as days
+	spans   []model.Span
 }
 
 // scheduleItem reads days, a range of times, or both. It returns an error for an invalid range of times.
@@ -420,7 +428,7 @@ func (r *reader) scheduleItem() (scheduleItem, error) {
 	if err != nil {
 		return scheduleItem{}, err
 	}
-	item.hasTimes = true
+	item.times = times.text
 	if item.hasDays {
 		item.text += " "
 	}

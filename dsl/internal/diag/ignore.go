@@ -75,6 +75,12 @@ func (r *Reporter) applyIgnoreCommentsIn(src *File) {
 	}
 }
 
+// Ignores reports whether a comment suppresses a diagnostic with the given code and position.
+func (r *Reporter) Ignores(code string, at model.Pos) bool {
+	file := r.File(at.File)
+	return file != nil && file.Ignores(model.Diagnostic{Code: code, Pos: at})
+}
+
 // Ignores reports whether a comment in src suppresses d, which is in that file.
 func (src *File) Ignores(d model.Diagnostic) bool {
 	return slices.ContainsFunc(NewReporter(src).readIgnoreComments(src), func(c *ignoreComment) bool {

@@ -47,6 +47,25 @@ type Diagnostic struct {
 	model.Diagnostic
 	FirstOnly bool // if several diagnostics with the same code have this set, only the first is kept
 	alias     IgnoreAlias
+
+	// Set for a warning about a spelling with two meanings.
+	Spelling Spelling
+	Reread   []model.Edit // they state the other meaning
+}
+
+// A Spelling is a way to write something that has two plausible meanings.
+type Spelling int
+
+const (
+	DaysBeforeTimes Spelling = iota + 1 // `sat, sun 10:00-16:00`
+	AndBesideOr                         // `needs a and b or c`
+	SLAOfService                        // `sla 99.9%` in a service with dependencies
+)
+
+// MayMean records that d is about a spelling, whose other meaning the edits state.
+func (d *Diagnostic) MayMean(s Spelling, edits ...model.Edit) {
+	d.Spelling = s
+	d.Reread = edits
 }
 
 // NewReporter returns a reporter, which collects the diagnostics of a model file and the files that it uses. It

@@ -30,6 +30,8 @@ type Evaluator struct {
 	// Earlier evaluates the quantities of requirements that come from an earlier version. Otherwise it is nil.
 	Earlier func(q syntax.Quantity, in *symbols.Namespace) units.Quantity
 
+	Timing Timing
+
 	InlineRangeNames map[*syntax.Guess]string // the names of the params generated for inline ranges
 	paramStack       []*symbols.Symbol        // the stack of params that are being evaluated
 	uncertainReads   int                      // counts reads of uncertain params, so that callers can detect them

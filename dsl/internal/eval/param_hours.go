@@ -3,7 +3,7 @@ package eval
 import (
 	"math/big"
 
-	"nines/dsl/internal/rewrite"
+	"nines/dsl/internal/diag"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/internal/units"
 	"nines/dsl/syntax"
@@ -32,9 +32,16 @@ func (v *Evaluator) evalParamValue(q syntax.Quantity) units.Quantity {
 	if hours == nil {
 		return v.Eval(q)
 	}
-	rewrite.WarnWholeDays(v.Reporter, hours)
+	v.warnWholeDays(hours)
 	seconds := new(big.Rat).SetFloat64(hours.Week.Until(model.Week))
 	return units.Quantity{Value: seconds, Dim: units.HoursDim, Hours: hours}
+}
+
+// A Timing says when things happen that a model gives no time for. The zero value is the usual reading.
+type Timing struct {
+	Start         float64               // the time of the week at which a period starts, in seconds
+	DeployFactors map[model.Pos]float64 // by `deploys` clause: a factor for its rate
+	FirstRounds   map[model.Pos]float64 // by maintenance: the time of the week at which one of its rounds is due
 }
 
 // EvalHours returns the hours of the week that h selects. It returns nil if h is nil, invalid or covers the whole week.
@@ -45,7 +52,7 @@ func (v *Evaluator) EvalHours(h *syntax.Hours) *model.Hours {
 	if h == nil || h.Week.Share() == 1 { // Share is the fraction of the week that is covered
 		return nil
 	}
-	return &h.Week
+	return h.Week.From(v.Timing.Start)
 }
 
 // writtenHours returns the hours that h gives directly or through a param. It returns nil after an error.
@@ -53,6 +60,7 @@ func (v *Evaluator) writtenHours(h *syntax.Hours) *syntax.Hours {
 	v.MarkUsed(h)
 	name := h.Param
 	if name == nil {
+		v.warnWholeDays(h)
 		return h
 	}
 	const example = "`mon-fri 08:00-18:00`"
@@ -68,4 +76,15 @@ func (v *Evaluator) writtenHours(h *syntax.Hours) *syntax.Hours {
 			Help("Give the param days and times, such as %s. For the whole week, write `24/7`.", example)
 	}
 	return value.Hours
+}
+
+// warnWholeDays warns about hours such as `sat, sun 10:00-16:00`, in which the times do not apply to the first day.
+func (v *Evaluator) warnWholeDays(h *syntax.Hours) {
+	if h.WholeDays == "" {
+		return
+	}
+	v.Report("W170", h.Span,
+		"These hours include all of `%s`, because times apply only to the days directly before them.", h.WholeDays).
+		Help("Give each item its own times. For the whole day, write `%s 00:00-24:00`.", h.WholeDays).
+		MayMean(diag.DaysBeforeTimes, model.Edit{At: v.Pos(h.Span), Text: h.EachDay})
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/dsl/internal/diag"
 	"nines/dsl/internal/lower"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -24,20 +25,67 @@ func (ck *Checker) warnWording() {
 
 // warnAndAmongChoices warns about `needs a and b or c`, which reads like `(a and b) or c` but means `a and (b or c)`.
 func (ck *Checker) warnAndAmongChoices(items []*syntax.Need) {
-	isChoice := func(need *syntax.Need) bool {
-		m, ok := need.X.(*syntax.Members)
-		return ok && m.Form == syntax.Or
-	}
+	isChoice := func(need *syntax.Need) bool { return len(alternativesOf(need)) > 1 }
 	for i := 1; i < len(items); i++ {
 		left, right := items[i-1], items[i]
 		if (isChoice(left) || isChoice(right)) && ck.JoinedByAnd(left, right) {
 			ck.Report("W170", syntax.Span{Pos: left.Pos, EndPos: right.EndPos},
 				"This requires both `%s` and `%s`, because `and` separates dependencies as a comma does.",
 				syntax.Written(left.X), syntax.Written(right.X)).
-				Help("If that is intended, write a comma. Otherwise add parentheses, as in `(a and b) or c`.")
+				Help("If that is intended, write a comma. Otherwise add parentheses, as in `(a and b) or c`.").
+				MayMean(diag.AndBesideOr, ck.andBeforeOr(items)...)
 			return
 		}
 	}
+}
+
+// alternativesOf returns the operands of `a or b`, or else the whole dependency.
+func alternativesOf(need *syntax.Need) []syntax.Expr {
+	if m, ok := need.X.(*syntax.Members); ok && m.Form == syntax.Or {
+		return m.List
+	}
+	return []syntax.Expr{need.X}
+}
+
+// andBeforeOr returns the edits that make `and` bind more tightly than `or` in a list of dependencies.
+func (ck *Checker) andBeforeOr(items []*syntax.Need) (edits []model.Edit) {
+	for _, joined := range runsOfAnd(ck, items) {
+		var operands []syntax.Expr
+		for _, need := range joined {
+			operands = append(operands, alternativesOf(need)...)
+		}
+		if hasOr := len(operands) > len(joined); hasOr {
+			edits = append(edits, ck.grouped(runsOfAnd(ck, operands))...)
+		}
+	}
+	return edits
+}
+
+// runsOfAnd splits a list wherever something other than `and` separates two items.
+func runsOfAnd[N syntax.Node](ck *Checker, items []N) (runs [][]N) {
+	for i, item := range items {
+		if i == 0 || !ck.JoinedByAnd(items[i-1], item) {
+			runs = append(runs, nil)
+		}
+		runs[len(runs)-1] = append(runs[len(runs)-1], item)
+	}
+	return runs
+}
+
+// grouped returns the edits that put parentheses around each run of several items.
+func (ck *Checker) grouped(runs [][]syntax.Expr) (edits []model.Edit) {
+	for _, run := range runs {
+		if at := spanOf(run); len(run) > 1 {
+			edits = append(edits,
+				model.Edit{At: ck.Pos(syntax.Span{Pos: at.Pos, EndPos: at.Pos}), Text: "("},
+				model.Edit{At: ck.Pos(syntax.Span{Pos: at.EndPos, EndPos: at.EndPos}), Text: ")"})
+		}
+	}
+	return edits
+}
+
+func spanOf(run []syntax.Expr) syntax.Span {
+	return syntax.Span{Pos: run[0].Extent().Pos, EndPos: run[len(run)-1].Extent().EndPos}
 }
 
 // warnAndInAlternatives warns about `parallel(a and b, c)`, which has three alternatives and not two. It accepts
@@ -85,28 +133,12 @@ func (ck *Checker) takeAndBeforeComma(x syntax.Expr) bool {
 			items = x.List
 		}
 	}
-	var runs [][]syntax.Expr // the items between two commas
-	for i, item := range items {
-		if i == 0 || !ck.JoinedByAnd(items[i-1], item) {
-			runs = append(runs, nil)
-		}
-		runs[len(runs)-1] = append(runs[len(runs)-1], item)
-	}
+	runs := runsOfAnd(ck, items)
 	first := slices.IndexFunc(runs, func(run []syntax.Expr) bool { return len(run) > 1 })
 	if first < 0 || first == len(runs)-1 {
 		return false
 	}
-	spanOf := func(run []syntax.Expr) syntax.Span {
-		return syntax.Span{Pos: run[0].Extent().Pos, EndPos: run[len(run)-1].Extent().EndPos}
-	}
-	for _, run := range runs {
-		if len(run) > 1 {
-			at := spanOf(run)
-			ck.Groupings = append(ck.Groupings,
-				model.Edit{At: ck.Pos(syntax.Span{Pos: at.Pos, EndPos: at.Pos}), Text: "("},
-				model.Edit{At: ck.Pos(syntax.Span{Pos: at.EndPos, EndPos: at.EndPos}), Text: ")"})
-		}
-	}
+	ck.Groupings = append(ck.Groupings, ck.grouped(runs)...)
 	var names []string
 	for _, item := range runs[first] {
 		names = append(names, syntax.Written(item))

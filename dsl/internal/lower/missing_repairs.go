@@ -15,9 +15,8 @@ import (
 // A health check or a failover costs time at each outage. An availability without a repair time does not say how many
 // outages there are, so the model is compiled again with assumed repair times.
 
-// The repair time for the value that is shown, and the range that its cases cover, in seconds.
+// The range of repair times that the cases cover, in seconds.
 const (
-	UsualRepair    = 3600
 	shortestRepair = 5 * 60
 	longestRepair  = 24 * 3600
 )
@@ -54,7 +53,7 @@ func (l *Graph) FindMissingRepairs() {
 		delays := l.failoverDelays()
 		for _, part := range parts {
 			l.needRepairTime(part, delays[part])
-			assumeRepair(&l.sys.Parts[part], cmp.Or(l.Assumed.Repair, UsualRepair))
+			assumeRepair(&l.sys.Parts[part], cmp.Or(l.Assumed.Repair, model.UsualRepair))
 		}
 	}
 }
@@ -103,7 +102,7 @@ func (l *Graph) NoteAssumedRepairs() {
 			l.ReportAt("N342", p.Pos,
 				"`%s` has no repair time, which decides how much its detection or failover costs. "+
 					"The values assume %s, and their ranges cover %s to %s.", model.Unindexed(p.Name),
-				diag.SecondsText(UsualRepair), diag.SecondsText(shortestRepair), diag.SecondsText(longestRepair)).
+				diag.SecondsText(model.UsualRepair), diag.SecondsText(shortestRepair), diag.SecondsText(longestRepair)).
 				Help("Give it a typical outage length, such as `repair 1h`.").Approximates = true
 		}
 	}

@@ -20,6 +20,7 @@ type Builder struct {
 
 	FailoverGroups map[int]*symbols.Symbol // by part: its standby, or its quorum with a leader
 	Protected      []ProtectedGroup        // in the order of Sys.Protections
+	UntimedDeploys map[int][]model.Pos     // by service node: the `deploys` that may all fall in some service hours
 	ServiceHours   map[int]*model.Hours    // by service node: the hours in which downtime counts
 
 	// alternativeIn holds, for an entry such as `a x 2` in `2 of (a x 2, b, c)`, the list around it.
@@ -47,6 +48,7 @@ func New(p *parts.Builder, traffic *lower.Traffic) *Builder {
 		Traffic:        traffic,
 		Latency:        latency.New(p.Sys, p.Graph),
 		FailoverGroups: map[int]*symbols.Symbol{},
+		UntimedDeploys: map[int][]model.Pos{},
 		ServiceHours:   map[int]*model.Hours{},
 		alternativeIn:  map[*syntax.Members]*syntax.Members{},
 		spareTriggers:  map[int]trigger{},

@@ -39,7 +39,7 @@ func (b *Builder) addDeploys(sym *symbols.Symbol, node int, d *syntax.Deploys) i
 			Help("Write how often you deploy, such as `deploys 5/w`.")
 		return model.None
 	}
-	perSecond := b.ToFloat(deployRate, d.Rate)
+	perSecond := b.ToFloat(deployRate, d.Rate) * b.deployFactor(d)
 	if bad.P == 0 || hits.P == 0 || perSecond == 0 {
 		b.Report("W115", d.Span,
 			"Bad deploys of `%s` never cause downtime: the deploy rate, `bad` or `hits` is zero.", sym.Name.Text).
@@ -66,6 +66,21 @@ func (b *Builder) addDeploys(sym *symbols.Symbol, node int, d *syntax.Deploys) i
 	return len(b.Sys.Deploys) - 1
 }
 
+// deployFactor returns the factor for the rate of d in this reading of the model.
+func (b *Builder) deployFactor(d *syntax.Deploys) float64 {
+	return cmp.Or(b.Timing.DeployFactors[b.Pos(d.Span)], 1)
+}
+
+// hasFactor reports whether a rate is written with a `*`. It has then been adjusted for the service hours, if need be.
+func hasFactor(rate syntax.Quantity) (found bool) {
+	syntax.Replace(rate, func(n syntax.Node) syntax.Node {
+		product, ok := n.(*syntax.Binary)
+		found = found || ok && product.Op == "*"
+		return n
+	})
+	return found
+}
+
 // deploysTitle returns what reports call the deploys d of a service: its title, with the label of d if there is one.
 func deploysTitle(sym *symbols.Symbol, d *syntax.Deploys) string {
 	if d.Label == nil {
@@ -76,6 +91,9 @@ func deploysTitle(sym *symbols.Symbol, d *syntax.Deploys) string {
 
 // addRollout adds the nodes for the `drops` and the `downtime` of d, and returns them. bad is the result of addDeploys.
 func (b *Builder) addRollout(sym *symbols.Symbol, balanced []*balancedReplicas, d *syntax.Deploys, bad int) []int {
+	if !hasFactor(d.Rate) {
+		b.UntimedDeploys[sym.Node] = append(b.UntimedDeploys[sym.Node], b.Pos(d.Span))
+	}
 	nodes, dropped := b.deployDrops(sym, balanced, d)
 	nodes = append(nodes, b.deployDowntime(sym, d, dropped)...)
 	rollout := lower.Rollout{Bad: model.None, Pos: b.Pos(d.Span)}
@@ -162,7 +180,7 @@ func (b *Builder) deployDrops(
 	if d.Drops == nil {
 		return nil, 0
 	}
-	deployRate := b.EvalPositive(d.Rate, "`deploys`", units.RateDim)
+	deployRate := b.EvalPositive(d.Rate, "`deploys`", units.RateDim) * b.deployFactor(d)
 	time := b.EvalPositive(d.Drops, "`drops`", units.DurationDim)
 	if deployRate == 0 || time == 0 {
 		return nil, 0
@@ -202,7 +220,7 @@ func (b *Builder) deployDowntime(sym *symbols.Symbol, d *syntax.Deploys, dropped
 	if d.Downtime == nil {
 		return nil
 	}
-	deployRate := b.EvalPositive(d.Rate, "`deploys`", units.RateDim)
+	deployRate := b.EvalPositive(d.Rate, "`deploys`", units.RateDim) * b.deployFactor(d)
 	time := b.EvalPositive(d.Downtime, "`downtime`", units.DurationDim)
 	if deployRate == 0 || time == 0 {
 		return nil

@@ -6,6 +6,7 @@ import (
 	"nines/dsl/internal/nodes"
 	"nines/dsl/internal/parts"
 	"nines/dsl/internal/resolve"
+	"nines/model"
 )
 
 // A Builder collects the shocks and common causes of a model, so that ApplyShocks can apply them together.
@@ -13,6 +14,8 @@ type Builder struct {
 	*resolve.Resolver
 	parts *parts.Builder
 	nodes *nodes.Builder
+
+	Untimed []model.Pos // of each maintenance without a day, a time or `from`
 
 	inList []bool  // by part: scratch space for distinctParts
 	shocks []shock // shocks and common causes, until ApplyShocks

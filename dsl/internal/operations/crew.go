@@ -8,7 +8,6 @@ import (
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/eval"
 	"nines/dsl/internal/resolve"
-	"nines/dsl/internal/rewrite"
 	"nines/dsl/internal/symbols"
 	"nines/dsl/syntax"
 	"nines/model"
@@ -126,7 +125,6 @@ func (b *Builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 	var shift *model.Shift
 	if c.Shift != nil {
 		if hours := b.EvalHours(c.Shift.Hours); hours != nil {
-			rewrite.WarnWholeDays(b.Reporter, c.Shift.Hours)
 			shift = &model.Shift{Hours: hours, OnCall: c.Shift.Word == "oncall"}
 		}
 	}

@@ -72,14 +72,6 @@ func (w *rewriter) hoist(clauses []syntax.Clause, ref *syntax.Ref, decl syntax.S
 		case *syntax.Availability:
 			w.warnSLAOfService(c, decl)
 			remaining = append(remaining, c)
-		case *syntax.Open: // the service hours
-			WarnWholeDays(w.Reporter, c.Hours)
-			remaining = append(remaining, c)
-		case *syntax.Fails:
-			if c.Shift != nil { // the repair hours
-				WarnWholeDays(w.Reporter, c.Shift.Hours)
-			}
-			remaining = append(remaining, c)
 		case *syntax.Require:
 			if !inspect.IsTemplateService(decl) { // only the services that inherit the requirement must meet it
 				out.statements = append(out.statements, requirementOf(c, ref))

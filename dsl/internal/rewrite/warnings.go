@@ -6,6 +6,7 @@ import (
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/inspect"
 	"nines/dsl/syntax"
+	"nines/model"
 )
 
 // warnSLAOfService warns about a clause c such as `sla 99.9%`, which reads like a target but adds failures. It warns
@@ -20,10 +21,13 @@ func (w *rewriter) warnSLAOfService(c *syntax.Availability, decl syntax.Statemen
 		return
 	}
 	share := syntax.Written(c.Value)
+	keyword := w.Pos(c.Span)
+	keyword.EndLine, keyword.EndColumn = keyword.Line, keyword.Column+len("sla")
 	w.Report("W170", c.Span,
 		"`sla %s` adds downtime to `%s`: it describes failures of the service itself, and is not a target to check.",
 		share, s.Name.Text).
-		Help("For a target, write `slo %[1]s`. For failures of the service itself, write `availability %[1]s`.", share)
+		Help("For a target, write `slo %[1]s`. For failures of the service itself, write `availability %[1]s`.", share).
+		MayMean(diag.SLAOfService, model.Edit{At: keyword, Text: "slo"})
 }
 
 // warnRollingDependencies warns if m, a rolling maintenance inside the service decl, also takes out dependencies. For
@@ -60,14 +64,4 @@ func (w *rewriter) warnRollingDependencies(m *syntax.Maintenance, decl syntax.St
 		diag.QuotedList(needed, 3), s.Name.Text).
 		Help("To maintain only what the service runs, write `maintenance NAME { takes %s ... }` outside its braces. "+
 			"To keep the dependencies in it, list them there too.", strings.Join(own, ", "))
-}
-
-// WarnWholeDays warns about hours such as `sat, sun 10:00-16:00`, in which the times do not apply to the first day.
-func WarnWholeDays(r *diag.Reporter, h *syntax.Hours) {
-	if h == nil || h.WholeDays == "" {
-		return
-	}
-	r.Report("W170", h.Span,
-		"These hours include all of `%s`, because times apply only to the days directly before them.", h.WholeDays).
-		Help("Give each item its own times. For the whole day, write `%s 00:00-24:00`.", h.WholeDays)
 }
