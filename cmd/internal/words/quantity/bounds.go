@@ -82,6 +82,9 @@ func between(v model.Value, extraDigits int) formatted {
 		// A probability such as an availability. Its lower bound goes with the upper bound of its complement.
 		low := model.Prob{P: v.Low, Q: v.Complement.High}
 		high := model.Prob{P: v.High, Q: v.Complement.Low}
+		if v.SpansCases() && high.Q < 1e-6*low.Q { // Such a best case tells no more than 100 % would.
+			high = model.ProbOf(1)
+		}
 		shares := betweenShares(low, high, extraDigits)
 		if shares.form == Plain && low.Q > 0.5 && extraDigits == 0 {
 			shares.text = writeChance(high.P, shareScale.maxDigits)

@@ -246,10 +246,19 @@ func AsPartOf(v, total model.Value) (part model.Value, ok bool) {
 // uselessRatio is the ratio between the bounds of a value above which its range tells a reader nothing.
 const uselessRatio = 10
 
+// SaysNothing reports whether v is a share whose cases cover nearly all possible values, such as 0 to 100 %.
+func SaysNothing(v model.Value) bool {
+	const widest = 0.9
+	return v.Measure.Unit() == probabilityUnit && v.Measure != model.Nines && v.SpansCases() && v.High-v.Low > widest
+}
+
 // isUseless reports whether the bounds of v are so far apart that it counts as unknown. A range stays useful if even
 // its worse end is negligible, as in "between 6 and 9 nines". So does the range of a mission result or a durability,
-// where the order of magnitude is the answer, and a range from a best to a worst case.
+// where the order of magnitude is the answer, and a range from a best to a worst case, unless it SaysNothing.
 func isUseless(v model.Value) bool {
+	if SaysNothing(v) {
+		return true
+	}
 	m := v.Measure
 	i := intervalOf(v)
 	hasTwoBounds := v.Bounded && i.low > 0 && Finite(i.high)
