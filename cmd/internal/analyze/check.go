@@ -114,7 +114,6 @@ func (a *Analyzer) decide(ctx context.Context, requirements []*model.Requirement
 		}
 	}
 	a.rememberLives(found.Lives)
-	a.completeBases(ctx, found)
 	a.shareDowntimes(d.Verdicts)
 	if opts.announce {
 		settled := slices.Clone(d.Verdicts) // A doubt may still turn a verdict into "undecided".
@@ -215,6 +214,9 @@ func (a *Analyzer) Check(ctx context.Context, opts CheckOptions) (*Check, error)
 	c.Diagnostics = WithoutRestated(c.Diagnostics, notes)
 	notes = append(notes, a.addChances(rest, c.Verdicts, opts.Sure)...)
 	a.release(outputs{verdicts: c.Verdicts}) // the chances may have changed them
+	if c.Invalid == nil {
+		c.Verdicts = a.withImplied(rest, c.Verdicts, opts.DecideOptions)
+	}
 	c.Diagnostics = slices.Concat(c.Diagnostics, notes, c.cautions)
 	c.BySure = opts.byChance
 	return c, nil

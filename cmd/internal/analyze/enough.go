@@ -77,6 +77,6 @@ func (a *Analyzer) doubtAfter(ctx context.Context, rater *answer.Rater, fix mode
 		return nil
 	}
 	verdicts := []model.Verdict{{Requirement: moved, Status: model.Pass, Value: value}}
-	a.engines().DecideCases(ctx, edited, verdicts, answer.DecideOptions{Effort: answer.Limited})
-	return judge.DoubtOfFix(edited, a.basisOf(edited.Targets[moved.Target], nil), verdicts[0])
+	a.engines().Support(ctx, edited, verdicts, answer.DecideOptions{Effort: answer.Limited})
+	return judge.DoubtOfFix(edited, verdicts[0])
 }

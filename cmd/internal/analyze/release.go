@@ -1,11 +1,9 @@
 package analyze
 
 import (
-	"context"
 	"fmt"
 	"slices"
 
-	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
 	"nines/model"
 )
@@ -61,10 +59,6 @@ func (a *Analyzer) release(out outputs) {
 	for i := range out.verdicts {
 		v := &out.verdicts[i]
 		t := a.System.Targets[v.Requirement.Target]
-		r := about(t)
-		if !t.HasCases() { // Otherwise the verdicts in the cases give its range.
-			v.LongOutages = released(r, v.LongOutages)
-		}
 		if v.Remedy != nil {
 			remedy := *v.Remedy
 			remedy.Value = released(bareBasis(t), remedy.Value)
@@ -75,7 +69,7 @@ func (a *Analyzer) release(out outputs) {
 		if v.Value != nil {
 			mustHold(t, judge.CheckValue(*v.Value))
 		}
-		judge.Settle(a.System, r, v)
+		judge.Settle(a.System, v)
 	}
 }
 
@@ -148,40 +142,7 @@ func (a *Analyzer) basisOf(t model.Target, fresh []model.Result) judge.ErrorBasi
 			}
 		}
 	}
-	if r.Cases == nil {
-		r.Cases = a.memory.cases[t.Name]
-	}
 	return r
-}
-
-// completeBases calculates the further results that release needs to bound the errors of verdicts. So a verdict does
-// not depend on what a command has calculated before.
-func (a *Analyzer) completeBases(ctx context.Context, d *answer.Decision) {
-	for _, v := range d.Verdicts {
-		t := a.System.Targets[v.Requirement.Target]
-		if !judge.LacksBasis(a.System, a.basisOf(t, d.Results), v) {
-			continue
-		}
-		q := Question{Targets: []string{t.Name}, LongRun: true}
-		found, err := a.unqualifiedResults(ctx, q)
-		if err != nil { // The verdict is then undecided.
-			continue
-		}
-		if found.Results[0].Cases == nil && a.memory.cases[t.Name] == nil { // A comparison remembers results without them.
-			a.engines().EvaluateCases(ctx, a.System, found.Results, q, true /* maySimulate */)
-			a.rememberCases(found.Results[0])
-		}
-		if r := judge.ResultOf(d.Results, t.Name); r != nil && r.Cases == nil {
-			r.Cases = found.Results[0].Cases
-		}
-	}
-}
-
-func (a *Analyzer) rememberCases(r model.Result) {
-	if a.memory.cases == nil {
-		a.memory.cases = map[string][]model.Result{}
-	}
-	a.memory.cases[r.Target.Name] = r.Cases
 }
 
 // bareBasis returns the basis for a value of t in a changed model, to which the known results do not apply.

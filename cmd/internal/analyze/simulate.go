@@ -112,9 +112,7 @@ func (a *Analyzer) newSimulated(
 		if err := engines.SimulateLosses(ctx, a.System, found.Results, opts.Confidence); err != nil {
 			return nil, err
 		}
-	}
-	if !found.Partial {
-		a.engines().EvaluateCases(ctx, a.System, found.Results, Question{At: opts.At}, true /* maySimulate */)
+		a.engines().AddCases(ctx, a.System, found.Results, opts.At)
 	}
 	unqualified := slices.Clone(found.Results) // A verdict adds the error of an approximation by itself.
 	a.release(outputs{results: found.Results})
@@ -153,7 +151,7 @@ func (a *Analyzer) newSimulated(
 }
 
 // judgeAverages returns the verdicts on the requirements whose measure is in results. It calculates only what the
-// cases of the model lack.
+// cases and the other readings of the model lack.
 func (a *Analyzer) judgeAverages(ctx context.Context, results []model.Result) (verdicts []model.Verdict) {
 	for _, q := range a.Requirements() {
 		r := judge.ResultOf(results, a.System.Targets[q.Target].Name)
@@ -169,7 +167,7 @@ func (a *Analyzer) judgeAverages(ctx context.Context, results []model.Result) (v
 			verdicts = append(verdicts, v)
 		}
 	}
-	a.engines().DecideCases(ctx, a.System, verdicts, answer.DecideOptions{Effort: answer.Quick, Known: results, Evaluated: true})
+	a.engines().Support(ctx, a.System, verdicts, answer.DecideOptions{Effort: answer.Quick, Known: results, Evaluated: true})
 	a.release(outputs{results: slices.Clone(results), verdicts: verdicts})
 	return verdicts
 }

@@ -22,19 +22,32 @@ func Qualified(r ErrorBasis, v model.Value) model.Value {
 	if !r.Target.CasesChange(v.Measure) {
 		return v
 	}
-	if r.Target.PeaksBetweenCases(v.Measure) {
-		return r.Target.Span(v, nil)
-	}
 	var cases []model.Value
 	for _, c := range r.Cases {
 		other, known := c.Find(v.Measure)
 		if !known || other.At != v.At {
-			if casesAgree(r) {
+			if casesAgree(r) && !r.Target.PeaksBetweenCases(v.Measure) {
 				return v
 			}
-			return r.Target.Span(v, nil)
+			return spanned(r, nil, v, nil)
 		}
 		cases = append(cases, widened(ErrorBasis{Result: c, Budget: r.Budget}, other))
+	}
+	return spanned(r, nil, v, cases)
+}
+
+// spanned returns v, a value of r.Target, with a range that holds for its cases and for all that lies between them. cases
+// has the same value for each case, or is nil if one lacks it. q is the requirement on v, or nil.
+func spanned(r ErrorBasis, q *model.Requirement, v model.Value, cases []model.Value) model.Value {
+	if peaksWithRepairs(&r.Target, q, v.Measure) {
+		worst, known := worstShare(r, q, v.Measure)
+		if !known {
+			return r.Target.Span(v, nil)
+		}
+		if cases == nil {
+			cases = []model.Value{model.Share(v.Measure, model.ProbOf(1))}
+		}
+		cases = append(cases, worst)
 	}
 	return r.Target.Span(v, withLoadsBetween(r, v, cases))
 }

@@ -33,12 +33,11 @@ func checkSettle(t *testing.T, sys *model.System, x float64, ifMet, ifMissed boo
 		if q.Measure != "" {
 			v.Value = new(exact(q.Measure, x))
 		}
-		basis := ErrorBasis{Result: model.Result{Target: sys.Targets[q.Target]}}
-		if status == model.Pass && (DoubtOfFix(sys, basis, v) != nil) != want {
+		if status == model.Pass && (DoubtOfFix(sys, v) != nil) != want {
 			t.Errorf("%s: a fix is not judged like a verdict", q.Text)
 		}
-		Settle(sys, basis, &v)
-		Settle(sys, basis, &v)
+		Settle(sys, &v)
+		Settle(sys, &v)
 		if (v.Status == model.Undecided) != want || want && (v.Help == "" || v.Withheld.Status != status) {
 			t.Errorf("%s with the status %s becomes %+v", q.Text, status, v)
 		}
@@ -140,7 +139,7 @@ func TestCasesMustAgree(t *testing.T) {
 		v := verdictAt(c.usual)
 		v.InCases = []model.Verdict{verdictAt(c.best), verdictAt(c.worst)}
 		for range 2 {
-			Settle(sys, ErrorBasis{Result: model.Result{Target: *target}}, &v)
+			Settle(sys, &v)
 			hasRange := c.method == model.Exact || v.Value.Low == c.best && v.Value.High == c.worst
 			if v.Status != c.want || v.Value.Method != c.method || !hasRange || (v.Help == "Add it.") != (c.want == model.Undecided) {
 				t.Errorf("%+v: got %s with %+v", c, v.Status, *v.Value)

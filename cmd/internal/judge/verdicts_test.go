@@ -35,6 +35,7 @@ func (values inCases) basis(target model.Target) ErrorBasis {
 // verdictOn returns the verdict of the engines on q, with those of the cases.
 func verdictOn(q *model.Requirement, basis ErrorBasis) model.Verdict {
 	v := q.Judge(&basis.Result)
+	v.Basis = &basis.Result
 	for _, c := range basis.Cases {
 		v.InCases = append(v.InCases, q.Judge(&c))
 	}
@@ -88,12 +89,6 @@ func atMost(m model.Measure, limit float64) model.Requirement {
 func TestSettle(t *testing.T) {
 	const hour = 3600.0
 	missing := math.NaN()
-	upExcept := func(hours ...float64) (up [3]float64) {
-		for i, h := range hours {
-			up[i] = 1 - h*hour/model.Year
-		}
-		return up
-	}
 	windows := model.Requirement{
 		Measure: model.Unavailability, Bound: model.ProbOf(0.01), Window: model.Month, Confidence: model.ProbOf(0.9),
 	}
@@ -121,24 +116,25 @@ func TestSettle(t *testing.T) {
 	}{
 		// By Markov's inequality, the share of missed windows is at most the worst downtime divided by the budget.
 		{"windows with room", assumedRepair, windows,
-			inCases{model.Met: often, model.Unavailability: {0.0002, 0.0004, 0.0005}}, model.Pass, span{0.95, 1}},
+			inCases{model.Met: often, model.Unavailability: {0.0002, 0.0004, 0.0005}}, model.Pass, span{0.95, 0.99}},
 		{"windows may peak", assumedRepair, windows,
-			inCases{model.Met: often, model.Unavailability: {0.0002, 0.0004, 0.002}}, model.Undecided, span{0.8, 1}},
+			inCases{model.Met: often, model.Unavailability: {0.0002, 0.0004, 0.002}}, model.Undecided, span{0.8, 0.99}},
 		{"all windows may miss", assumedRepair, windows,
-			inCases{model.Met: often, model.Unavailability: {0.0002, 0.0004, 0.02}}, model.Undecided, span{0, 1}},
+			inCases{model.Met: often, model.Unavailability: {0.0002, 0.0004, 0.02}}, model.Undecided, span{0, 0.99}},
 		{"windows without downtime", assumedRepair, windows, inCases{model.Met: often}, model.Undecided, unknown},
 		{"a case lacks the downtime", assumedRepair, windows,
 			inCases{model.Met: often, model.Unavailability: {0.0002, 0.0004, missing}}, model.Undecided, unknown},
 		{"windows missed in all cases", assumedRepair, windows, inCases{model.Met: rarely}, model.Fail, unknown},
+		{"the range of a miss excludes the limit", assumedRepair, windows,
+			inCases{model.Met: rarely, model.Unavailability: {0.002, 0.004, 0.005}}, model.Fail, span{0.5, 0.8}},
 		{"windows peak only with repair times", twoReadings, windows, inCases{model.Met: often}, model.Pass, span{0.97, 0.99}},
 
-		// One hour down a year allows half an outage of two hours.
+		// With a mean outage of 6 minutes, at most 5 % of the outages can last two hours.
 		{"recoveries with room", assumedRepair, recovers,
-			inCases{model.Recovered: often, model.TimeUp: upExcept(0.2, 0.5, 1), model.Outages: {40, 20, 10}}, model.Pass, span{0.95, 1}},
+			inCases{model.Recovered: often, model.MeanOutage: {60, 120, 360}}, model.Pass, span{0.95, 0.99}},
 		{"recoveries may peak", assumedRepair, recovers,
-			inCases{model.Recovered: often, model.TimeUp: upExcept(0.2, 0.5, 1), model.Outages: {40, 20, 2}}, model.Undecided, span{0.75, 1}},
-		{"recoveries without time up", assumedRepair, recovers,
-			inCases{model.Recovered: often, model.Outages: {40, 20, 10}}, model.Undecided, unknown},
+			inCases{model.Recovered: often, model.MeanOutage: {60, 120, 1800}}, model.Undecided, span{0.75, 0.99}},
+		{"recoveries without a mean outage", assumedRepair, recovers, inCases{model.Recovered: often}, model.Undecided, unknown},
 		{"a drill has given faults", assumedRepair, drill, inCases{model.Recovered: often}, model.Pass, span{0.97, 0.99}},
 		{"a drill fails in one case", assumedRepair, drill,
 			inCases{model.Recovered: {1, 0.95, 0.5}}, model.Undecided, span{0.5, 1}},
@@ -187,7 +183,7 @@ func TestSettle(t *testing.T) {
 			basis := c.values.basis(sys.Targets[0])
 			v := verdictOn(&c.q, basis)
 			for range 2 { // Settling again changes nothing.
-				Settle(sys, basis, &v)
+				Settle(sys, &v)
 				if v.Status != c.want || !c.span.isRangeOf(*v.Value) {
 					t.Fatalf("got %s with %+v, want %s with the range %v", v.Status, *v.Value, c.want, c.span)
 				}
@@ -214,7 +210,7 @@ func TestOpenVerdictWithCases(t *testing.T) {
 		basis := inCases{model.Outages: {c.best, 5, c.worst}}.basis(sys.Targets[0])
 		basis.Values = []model.Value{between(model.Outages, 4, 6)}
 		v := verdictOn(&q, basis)
-		Settle(sys, basis, &v)
+		Settle(sys, &v)
 		if v.Status != model.Undecided || v.Open != c.isOpen {
 			t.Errorf("%+v: got %s, open: %v", c, v.Status, v.Open)
 		}
@@ -227,7 +223,7 @@ func TestVerdictByChanceStands(t *testing.T) {
 	basis := inCases{model.Outages: {3, 4, 7}}.basis(sys.Targets[0])
 	v := verdictOn(new(atMost(model.Outages, 5)), basis)
 	v.Wanted = 0.9
-	Settle(sys, basis, &v)
+	Settle(sys, &v)
 	if v.Status != model.Pass {
 		t.Errorf("got %s, want pass", v.Status)
 	}
@@ -253,9 +249,39 @@ func TestLongOutagesInCases(t *testing.T) {
 		v.LongOutages = new(exact(model.Outages, 2))
 		v.InCases[0].LongOutages = new(exact(model.Outages, c.best))
 		v.InCases[1].LongOutages = new(exact(model.Outages, c.worst))
-		Settle(sys, basis, &v)
+		Settle(sys, &v)
 		if !c.want.isRangeOf(*v.LongOutages) || (v.Remarks != nil) != c.hasRemarks {
 			t.Errorf("got %+v with the remarks %q, want the range %v", *v.LongOutages, v.Remarks, c.want)
+		}
+	}
+}
+
+// TestVerdictInReadings checks that a verdict needs its own status in each reading that concerns it.
+func TestVerdictInReadings(t *testing.T) {
+	sys := systemWith(t, model.Target{})
+	sys.Readings = []model.Reading{
+		{Targets: []int{0}, Help: "first"},
+		{Targets: []int{1}, Help: "of another target"},
+		{Targets: []int{0}, OfPeriods: true, Help: "of a period"},
+		{Targets: []int{0}, Help: "last"},
+	}
+	for _, c := range []struct {
+		status     model.Status
+		inReadings []model.Status
+		wantHelp   string
+	}{
+		{model.Pass, []model.Status{model.Pass, model.Pass}, ""},
+		{model.Fail, []model.Status{model.Fail, model.Fail}, ""},
+		{model.Pass, []model.Status{model.Pass, model.Fail}, "last"},
+		{model.Pass, []model.Status{model.Undecided, model.Fail}, "first"},
+		{model.Fail, []model.Status{model.Fail, model.Pass}, "last"},
+		{model.Pass, nil, "first"},
+		{model.Undecided, nil, ""},
+	} {
+		v := model.Verdict{Requirement: new(atMost(model.Outages, 5)), Status: c.status, InReadings: c.inReadings}
+		Settle(sys, &v)
+		if v.Help != c.wantHelp || (v.Status != c.status) != (c.wantHelp != "") {
+			t.Errorf("%+v: got %s with the help %q", c, v.Status, v.Help)
 		}
 	}
 }

@@ -3,41 +3,77 @@ package answer
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"nines/cmd/internal/judge"
 	"nines/model"
+	"nines/model/derive"
 )
 
-// This file calculates results and verdicts in the cases of a model; see model.Case. Package judge combines them.
+// This file runs a model together with its cases and its other readings; see model.Case and model.Reading. Evaluate,
+// Approximate, Explain and Decide all go through it, so their callers cannot forget them. Package judge combines them.
 
-// EvaluateCases sets the Cases of those results of sys whose targets have any. q is the question that the results answer.
-// A case that cannot be calculated gets a result without values. maySimulate allows more than the solver.
-func (e Engines) EvaluateCases(ctx context.Context, sys *model.System, results []model.Result, q Question, maySimulate bool) {
-	q = Question{Measures: q.Measures, At: q.At, DataPeriod: q.DataPeriod, LongRun: q.LongRun, Brief: q.Brief, Until: q.Until}
-	var open []*model.Result
-	for i := range results {
-		if r := &results[i]; r.Target.HasCases() && r.Cases == nil {
-			open = append(open, r)
+// An evaluator answers a question on a system as it was compiled. It returns nil if that fails.
+type evaluator func(*model.System, Question) []model.Result
+
+func (e Engines) bestResults(ctx context.Context) evaluator {
+	return func(sys *model.System, q Question) []model.Result {
+		if a, err := e.evaluateAsCompiled(ctx, sys, q); err == nil {
+			return a.Results
 		}
+		return nil
 	}
+}
+
+func (e Engines) solvedResults(ctx context.Context) evaluator {
+	return func(sys *model.System, q Question) []model.Result {
+		results, _, _ := e.Solve(ctx, sys, q)
+		return results
+	}
+}
+
+// Evaluate returns the best available result for each target of sys, with its cases. A limit of the solver is not an error,
+// because the target is then simulated. Other errors of the solver and the simulator are returned.
+func (e Engines) Evaluate(ctx context.Context, sys *model.System, q Question) (*Answer, error) {
+	a, err := e.evaluateAsCompiled(ctx, sys, q)
+	if err == nil && ctx.Err() == nil {
+		addCases(sys, a.Results, q, e.bestResults(ctx))
+	}
+	return a, err
+}
+
+// Approximate is Evaluate without the simulator. A limit of the solver is an error.
+func (e Engines) Approximate(ctx context.Context, sys *model.System, q Question) (*Answer, error) {
+	results, notes, err := e.Solve(ctx, sys, q)
+	if err == nil && !q.LongRun {
+		err = e.SolveMissionDurability(ctx, sys, results, q)
+	}
+	addCases(sys, results, q, e.solvedResults(ctx))
+	return &Answer{Results: results, Notes: notes}, err
+}
+
+// AddCases gives their cases to the results of a simulation that the caller has run for the period at.
+func (e Engines) AddCases(ctx context.Context, sys *model.System, results []model.Result, at float64) {
+	addCases(sys, results, Question{At: at}, e.bestResults(ctx))
+}
+
+// addCases sets the Cases of the results of sys, which answer q. A case that cannot be calculated gets no values.
+func addCases(sys *model.System, results []model.Result, q Question, evaluate evaluator) {
+	q.Causes = false
+	q.Answered = nil
+	q.Simulating = nil
 	for _, c := range sys.Cases {
 		var selected []*model.Result
 		q.Targets = nil
-		for _, r := range open {
-			if slices.ContainsFunc(c.Targets, func(t int) bool { return sys.Targets[t].Name == r.Target.Name }) {
+		for _, t := range c.Targets {
+			if r := judge.ResultOf(results, sys.Targets[t].Name); r != nil {
 				selected = append(selected, r)
 				q.Targets = append(q.Targets, r.Target.Name)
 			}
 		}
 		var found []model.Result
-		switch {
-		case selected == nil || c.System == nil:
-		case maySimulate:
-			if a, err := e.Evaluate(ctx, systemOf(c, sys), q); err == nil {
-				found = a.Results
-			}
-		default:
-			found, _, _ = e.Solve(ctx, systemOf(c, sys), q)
+		if selected != nil && c.System != nil {
+			found = evaluate(systemOf(c, sys), q)
 		}
 		for _, r := range selected {
 			inCase := model.Result{Target: r.Target}
@@ -49,64 +85,191 @@ func (e Engines) EvaluateCases(ctx context.Context, sys *model.System, results [
 	}
 }
 
-// DecideCases sets InCases for those verdicts on sys whose targets have cases. opts are those of the verdicts.
-func (e Engines) DecideCases(ctx context.Context, sys *model.System, verdicts []model.Verdict, opts DecideOptions) {
-	known := opts.Known
-	opts.Evaluate = nil
-	opts.Risks = nil
-	for k, c := range sys.Cases {
-		var selected []*model.Verdict
-		var requirements []*model.Requirement
-		opts.Known = nil
-		for i := range verdicts {
-			v := &verdicts[i]
-			target := v.Requirement.Target
-			if !slices.Contains(c.Targets, target) || v.Status == model.Undecided && v.Value == nil {
-				continue
-			}
-			if c.System == nil {
-				v.InCases = append(v.InCases, model.Verdict{Requirement: v.Requirement, Status: model.Undecided})
-				continue
-			}
-			selected = append(selected, v)
-			requirements = append(requirements, inCase(v.Requirement, sys, c.System))
-			earlier := model.System{Cases: sys.Cases[:k]}
-			if r := judge.ResultOf(known, sys.Targets[target].Name); r != nil && r.Cases != nil {
-				opts.Known = append(opts.Known, r.Cases[len(earlier.CasesOf(target))])
-			}
-		}
-		if selected == nil {
-			continue
-		}
-		d := e.newDecider(systemOf(c, sys), requirements, opts)
-		_, _ = d.decideAll(ctx) // After an error, the verdicts are undecided.
-		for i, v := range selected {
-			v.InCases = append(v.InCases, e.settled(ctx, d.sys, d.Verdicts[i]))
+// inCase returns what results, which are those of sys, hold for the case with the index k.
+func inCase(sys *model.System, k int, results []model.Result) (found []model.Result) {
+	earlier := model.System{Cases: sys.Cases[:k]}
+	for _, t := range sys.Cases[k].Targets {
+		if r := judge.ResultOf(results, sys.Targets[t].Name); r != nil && len(r.Cases) == len(sys.CasesOf(t)) {
+			found = append(found, r.Cases[len(earlier.CasesOf(t))])
 		}
 	}
+	return found
 }
 
 // systemOf returns the system of c, a case of sys, with what a command may have changed in sys after loading it.
 func systemOf(c model.Case, sys *model.System) *model.System {
-	other := *c.System
-	other.Mission = sys.Mission
-	other.MissionStated = sys.MissionStated
+	other := withMissionOf(sys, c.System)
 	other.Targets = slices.Clone(other.Targets)
 	for _, i := range c.Targets {
 		other.Targets[i].Hours = sys.Targets[i].Hours
 	}
-	return &other
+	return other
 }
 
-// inCase returns q, a requirement on sys, for a case of sys. It may be one that the model does not state.
-func inCase(q *model.Requirement, sys, other *model.System) *model.Requirement {
-	for i := range min(len(sys.Requirements), len(other.Requirements)) {
-		if stated := &sys.Requirements[i]; stated.Pos == q.Pos && stated.Target == q.Target && stated.Text == q.Text {
-			moved := *q
-			moved.Survives = other.Requirements[i].Survives
-			moved.Latency = other.Requirements[i].Latency
-			return &moved
+// withMissionOf returns a copy of other that has the mission of sys.
+func withMissionOf(sys, other *model.System) *model.System {
+	other = new(*other)
+	other.Mission = sys.Mission
+	other.MissionStated = sys.MissionStated
+	return other
+}
+
+// Support adds to verdicts on sys all that judge.Settle needs. Decide does that by itself. opts say how much effort the
+// verdicts had.
+func (e Engines) Support(ctx context.Context, sys *model.System, verdicts []model.Verdict, opts DecideOptions) {
+	for i := range verdicts {
+		if v := &verdicts[i]; judge.NeedsBasis(sys, v) {
+			v.Basis = e.steadyState(ctx, sys, sys.Targets[v.Requirement.Target].Name, opts)
 		}
 	}
-	return q
+	for k := range sys.Cases {
+		e.decideCase(ctx, sys, k, verdicts, opts)
+	}
+	for _, r := range sys.Readings {
+		e.decideReading(ctx, sys, r, verdicts, opts)
+	}
+}
+
+// steadyState returns the long-run averages of the named target, as the caller of Decide has them, or nil.
+func (e Engines) steadyState(ctx context.Context, sys *model.System, name string, opts DecideOptions) *model.Result {
+	q := Question{Targets: []string{name}, LongRun: true}
+	var found *Answer
+	var err error
+	switch known := judge.ResultOf(opts.Known, name); {
+	case opts.Evaluate != nil:
+		found, err = opts.Evaluate(ctx, q.Targets)
+	case known != nil && IsFinal(known, model.Outages):
+		return known
+	case opts.Effort == SolverOnly:
+		found, err = e.Approximate(ctx, sys, q)
+	default:
+		found, err = e.Evaluate(ctx, sys, q)
+	}
+	if err != nil {
+		return nil
+	}
+	return judge.ResultOf(found.Results, name)
+}
+
+// decideCase adds to InCases the verdicts in the case of sys with the index k.
+func (e Engines) decideCase(ctx context.Context, sys *model.System, k int, verdicts []model.Verdict, opts DecideOptions) {
+	c := sys.Cases[k]
+	selected := selectVerdicts(verdicts, func(v *model.Verdict) bool {
+		hasResult := v.Status != model.Undecided || v.Value != nil
+		return hasResult && slices.Contains(c.Targets, v.Requirement.Target) && judge.CasesMatter(sys, v.Requirement)
+	})
+	if selected == nil {
+		return
+	}
+	opts.Known = inCase(sys, k, opts.Known)
+	if evaluate := opts.Evaluate; evaluate != nil {
+		opts.Evaluate = func(ctx context.Context, names []string) (*Answer, error) {
+			found, err := evaluate(ctx, names)
+			if err != nil {
+				return nil, err
+			}
+			return &Answer{Results: inCase(sys, k, found.Results)}, nil
+		}
+	}
+	if c.System != nil {
+		c.System = systemOf(c, sys)
+	}
+	for i, found := range e.decideAgain(ctx, sys, c.System, selected, opts) {
+		selected[i].InCases = append(selected[i].InCases, found)
+	}
+}
+
+// decideReading adds to InReadings the statuses in r, a reading of sys.
+func (e Engines) decideReading(ctx context.Context, sys *model.System, r model.Reading, verdicts []model.Verdict, opts DecideOptions) {
+	selected := selectVerdicts(verdicts, func(v *model.Verdict) bool {
+		return v.Status != model.Undecided && r.Concerns(v.Requirement, sys.Mission)
+	})
+	if selected == nil {
+		return
+	}
+	opts.Known = nil
+	if r.System != nil {
+		r.System = withMissionOf(sys, r.System)
+		opts = e.withOwnResults(ctx, r.System, requirementsOf(selected), opts)
+	}
+	for i, found := range e.decideAgain(ctx, sys, r.System, selected, opts) {
+		selected[i].InReadings = append(selected[i].InReadings, found.Status)
+	}
+}
+
+// withOwnResults returns opts with results of sys as good as those that they had of another system.
+func (e Engines) withOwnResults(ctx context.Context, sys *model.System, requirements []*model.Requirement, opts DecideOptions) DecideOptions {
+	if opts.Evaluate != nil {
+		opts.Evaluate = func(ctx context.Context, names []string) (*Answer, error) {
+			return e.Evaluate(ctx, sys, Question{Targets: names, LongRun: true})
+		}
+	}
+	if q := Lacking(sys, requirements, nil); opts.Effort == Quick && opts.Evaluated && len(q.Targets) > 0 {
+		if found, err := e.For(Results).Evaluate(ctx, sys, q); err == nil {
+			opts.Known = found.Results
+		}
+	}
+	return opts
+}
+
+// decideAgain returns the settled verdicts of other, a case or a reading of sys, on the requirements of some verdicts. They
+// are undecided if other is nil or invalid.
+func (e Engines) decideAgain(ctx context.Context, sys, other *model.System, verdicts []*model.Verdict, opts DecideOptions) []model.Verdict {
+	requirements := requirementsOf(verdicts)
+	if other != nil {
+		var names []string
+		for i, q := range requirements {
+			requirements[i] = restated(q, sys, other)
+			names = append(names, sys.Targets[q.Target].Name)
+		}
+		if opts.Risks != nil {
+			opts.Risks = sync.OnceValue(func() []judge.Risk {
+				risks := SLOs(other, names)
+				e.For(Results).SimulateRisks(ctx, other, risks)
+				return risks
+			})
+		}
+		if d, err := e.Decide(ctx, other, requirements, opts); err == nil {
+			for i := range d.Verdicts {
+				judge.Settle(other, &d.Verdicts[i])
+			}
+			return d.Verdicts
+		}
+	}
+	var undecided []model.Verdict
+	for _, q := range requirements {
+		undecided = append(undecided, model.Verdict{Requirement: q, Status: model.Undecided})
+	}
+	return undecided
+}
+
+// restated returns q, a requirement on sys, for a case or a reading of sys. It may be one that the model does not state.
+func restated(q *model.Requirement, sys, other *model.System) *model.Requirement {
+	stated := derive.RestatedRequirement(other, q, sys)
+	if stated == nil {
+		return q
+	}
+	moved := *q
+	moved.Survives = stated.Survives
+	moved.Latency = stated.Latency
+	if hasOtherHours := sys.Targets[q.Target].Year() != other.Targets[q.Target].Year(); hasOtherHours {
+		moved.Bound = stated.Bound // The limit for a window refers to them.
+	}
+	return &moved
+}
+
+func selectVerdicts(verdicts []model.Verdict, isSelected func(*model.Verdict) bool) (selected []*model.Verdict) {
+	for i := range verdicts {
+		if isSelected(&verdicts[i]) {
+			selected = append(selected, &verdicts[i])
+		}
+	}
+	return selected
+}
+
+func requirementsOf(verdicts []*model.Verdict) (requirements []*model.Requirement) {
+	for _, v := range verdicts {
+		requirements = append(requirements, v.Requirement)
+	}
+	return requirements
 }

@@ -134,7 +134,7 @@ func (d *decider) causeOfLateRequests(ctx context.Context, c *latency.Calculatio
 	}
 	if d.opts.Effort == Full {
 		q := Question{Targets: []string{c.System.Targets[0].Name}, Measures: []model.Measure{}, LongRun: true, Causes: true}
-		failures, err := d.engines.For(recoveryCause).Evaluate(ctx, d.sys, q)
+		failures, err := d.engines.For(recoveryCause).evaluateAsCompiled(ctx, d.sys, q)
 		if err == nil && len(failures.Results[0].Budget) > 0 {
 			causes, _ := judge.Causes(failures.Results[0].Budget, true)
 			return "failed requests, above all because of " + causes[0].Label()

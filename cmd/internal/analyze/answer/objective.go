@@ -69,32 +69,9 @@ func (e Engines) SampleStatus(ctx context.Context, sys *model.System, q *model.R
 		v = judgeValue(q, model.Share(q.Measure, model.Prob{P: v.Value.Value, Q: v.Value.Complement.Value}))
 	}
 	verdicts := []model.Verdict{v}
-	e.DecideCases(ctx, sys, verdicts, d.opts)
-	return e.SettledStatus(ctx, sys, verdicts[0]), nil
-}
-
-// SettledStatus returns the status of v, a verdict on a sample of the params. It is undecided if the error of an
-// approximation could reverse it.
-func (e Engines) SettledStatus(ctx context.Context, sys *model.System, v model.Verdict) model.Status {
-	return e.settled(ctx, sys, v).Status
-}
-
-// settled returns v, a verdict on sys, after judge.Settle if its target is approximated.
-func (e Engines) settled(ctx context.Context, sys *model.System, v model.Verdict) model.Verdict {
-	t := sys.Targets[v.Requirement.Target]
-	if !t.Approximated {
-		return v
-	}
-	basis := judge.ErrorBasis{Result: model.Result{Target: t}}
-	if judge.LacksBasis(sys, basis, v) {
-		q := Question{Targets: []string{t.Name}, LongRun: true}
-		if results, _, err := e.Solve(ctx, sys, q); err == nil {
-			e.EvaluateCases(ctx, sys, results, q, false)
-			basis.Result = results[0]
-		}
-	}
-	judge.Settle(sys, basis, &v)
-	return v
+	e.Support(ctx, sys, verdicts, d.opts)
+	judge.Settle(sys, &verdicts[0])
+	return verdicts[0].Status, nil
 }
 
 // judgeValue returns the verdict on q if its measure has the value v.

@@ -79,7 +79,7 @@ func (r *Rater) CausesAfter(ctx context.Context, edits []model.Edit) []model.Cos
 		}
 		q := r.aim(Change{Target: x.Target.Name}).question()
 		q.Measures = append(q.Measures, model.Outages, model.TimeUp)
-		found, err := r.Engines.For(Confirmation).Evaluate(ctx, changed, q)
+		found, err := r.Engines.For(Confirmation).evaluateAsCompiled(ctx, changed, q)
 		if err != nil {
 			return nil
 		}

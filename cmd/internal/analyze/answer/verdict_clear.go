@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -15,7 +16,7 @@ func (e Engines) DecideClear(ctx context.Context, sys *model.System, requirement
 	d.Verdicts = make([]model.Verdict, len(requirements))
 	var open []*model.Verdict
 	for i, q := range requirements {
-		if _, isSLO := q.ErrorBudget(&sys.Targets[q.Target]); !isSLO || IsWindowed(q) || sys.Targets[q.Target].HasCases() {
+		if _, isSLO := q.ErrorBudget(&sys.Targets[q.Target]); !isSLO || IsWindowed(q) || judge.IsOpen(sys, q) {
 			return nil
 		}
 		d.Verdicts[i] = model.Verdict{Requirement: q, Status: model.Undecided}

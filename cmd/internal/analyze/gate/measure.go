@@ -31,7 +31,9 @@ func (f *Finding) checkPair(changes *judge.Changes, p judge.Pair) {
 	watchesWorse := f.watchesDecrease() == f.Measure.MoreIsBetter()
 	endsDown := watchesWorse && f.Measure.AssumesRepair() && changes.After.EndsDown(name)
 	// If simulated lives are too rough to compare, the time to failure decides.
-	if found := f.compare(changes, p); found != Imprecise || !endsDown || !judge.NeedsLife(f.Measure) {
+	if found := f.compare(changes, p); found == Unknown {
+		f.addUnknown(name, "The condition is true in only some cases, because "+p.After.Assumes.Why.Note()+". "+p.After.Assumes.Help)
+	} else if found != Imprecise || !endsDown || !judge.NeedsLife(f.Measure) {
 		f.add(found, name)
 	}
 	if changes.Redefinition(p, f.Measure) != "" {
@@ -76,7 +78,8 @@ func protectionsOnlyIn(v, other *judge.Version) (only []model.Protection) {
 	return only
 }
 
-// compare says whether the measure of one service has changed by more than c allows: True, False or Imprecise.
+// compare says whether the measure of one service has changed by more than c allows: True, False or Imprecise. It is
+// Unknown if that is true in only some of its cases.
 func (c Condition) compare(changes *judge.Changes, p judge.Pair) Reason {
 	m := c.Measure
 	before, wasOpen := changes.Before.ValueInLife(p.Before.Name, m)
@@ -97,20 +100,37 @@ func (c Condition) compare(changes *judge.Changes, p judge.Pair) Reason {
 	case before == nil || after == nil || before.At != after.At || changes.InOtherCurrency(m) || changes.OverOtherLives(p, m):
 		return Imprecise
 	}
-	change := judge.Compare(*before, *after, p.Paired[m])
+	cases := judge.CompareCases(p.InCases, m)
+	if cases == nil {
+		return c.compareValues(judge.Comparison{Before: *before, After: *after, Paired: p.Paired[m]}, p.Before, changes.Edited)
+	}
+	var found []Reason
+	for _, values := range cases {
+		found = append(found, c.compareValues(values, p.Before, changes.Edited))
+	}
+	if slices.Max(found) == True && slices.Min(found) != True {
+		return Unknown
+	}
+	return slices.Max(found)
+}
+
+// compareValues is compare for one case of the old target t.
+func (c Condition) compareValues(values judge.Comparison, t *model.Target, isEdited bool) Reason {
+	before, after := values.Before, values.After
+	change := judge.Compare(before, after, values.Paired)
 	watched := change.Estimate
 	if c.watchesDecrease() {
 		watched = judge.Negated(watched)
 	}
-	leastAllowed, mostAllowed := c.allowedChange(*before, p.Before)
+	leastAllowed, mostAllowed := c.allowedChange(before, t)
 	// Even a small error must not hide a change beyond an amount that the user has named.
 	isSimulated := before.Method == model.Simulated || after.Method == model.Simulated
-	isNoisy := isSimulated && changes.Edited && (p.Paired[m] != nil || c.MaxDowntime > 0)
+	isNoisy := isSimulated && isEdited && (values.Paired != nil || c.MaxDowntime > 0)
 	mayExceedAmount := leastAllowed > 0 && (isNoisy || watched.Value > leastAllowed)
 	switch {
 	case watched.Low > mostAllowed || math.IsInf(watched.Low, 1):
 		return True
-	case watched.High > leastAllowed && (change.Trend.Moved() || change.MayHide(m, changes.Edited) || mayExceedAmount):
+	case watched.High > leastAllowed && (change.Trend.Moved() || change.MayHide(c.Measure, isEdited) || mayExceedAmount):
 		return Imprecise
 	}
 	return False

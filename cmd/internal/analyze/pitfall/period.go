@@ -7,6 +7,7 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/written"
+	"nines/dsl"
 	"nines/model"
 )
 
@@ -58,7 +59,7 @@ func (c *misreadingCheck) lossDuringMission(t model.Target) (model.Value, bool) 
 
 // missionHoursNote returns a note for a requirement such as reliability(8h) on a service with `hours`. The period
 // starts on Monday at 00:00, not when the service opens, and only the service hours in it count. There is no note if
-// the period is a week or longer, or if the service is open on Monday at 00:00.
+// the period is a week or longer, or if the hours begin on Monday at 00:00.
 func (c *misreadingCheck) missionHoursNote() *model.Diagnostic {
 	sys := c.System
 	i := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool {
@@ -67,7 +68,7 @@ func (c *misreadingCheck) missionHoursNote() *model.Diagnostic {
 		if q.Measure != model.Reliability || !isShort || hours == nil {
 			return false
 		}
-		return !hours.Open(0) // the service is closed on Monday at 00:00
+		return hours.Begin() > 0
 	})
 	if i < 0 {
 		return nil
@@ -75,7 +76,7 @@ func (c *misreadingCheck) missionHoursNote() *model.Diagnostic {
 	q := sys.Requirements[i]
 	t := sys.Targets[q.Target]
 	return &model.Diagnostic{
-		Code: "N336",
+		Code: dsl.UntimedPeriod,
 		Pos:  q.Pos,
 		Summary: fmt.Sprintf("This period of %s starts on Monday at 00:00, not when the `hours` of `%s` begin. "+
 			"Outages count for only %s of it.", quantity.Literal(q.At), t.Name, quantity.Duration(t.Hours.Until(q.At))),

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/typed"
 	"nines/dsl"
 	"nines/model"
@@ -176,13 +177,18 @@ func evaluate(ctx context.Context, sys *model.System) *evaluation {
 
 	engines := answer.Engines{Limits: answer.NewLimits()}.For(answer.Hover)
 	q := answer.Question{LongRun: true, Measures: []model.Measure{model.Availability, model.Outages, model.MeanOutage}}
-	results, _, err := engines.Solve(ctx, sys, q)
+	found, err := engines.Approximate(ctx, sys, q)
 	if err != nil {
 		e.failure = failureText(err)
 		return e
 	}
-	for i := range results {
-		r := &results[i]
+	for i := range found.Results {
+		r := &found.Results[i]
+		basis := judge.ErrorBasis{Result: *r}
+		r.Values = nil
+		for _, v := range basis.Values {
+			r.Values = append(r.Values, judge.Qualified(basis, v))
+		}
 		name := model.Unindexed(r.Target.Name)
 		if other := e.results[name]; other == nil || unavailability(r) > unavailability(other) {
 			e.results[name] = r

@@ -1,12 +1,11 @@
 package reading
 
 import (
-	"fmt"
 	"math"
 	"slices"
 
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/written"
+	"nines/dsl"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -32,32 +31,20 @@ func (f *finder) crewHours() {
 	}
 }
 
-// deploysAfterHours finds deploys that mostly fall outside the service hours. A rate that is written as a product has
-// probably been adjusted already.
+// deploysAfterHours describes the compiler's reading of deploys that mostly fall outside the service hours.
 func (f *finder) deploysAfterHours() {
-	isProduct := func(b *syntax.Binary) bool { return b.Op == "*" }
-	for _, t := range f.sys.Targets {
-		if t.Hours == nil || t.Over > 0 || t.Hours.Share() > 1/differsMuch.Factor {
+	for _, open := range f.sys.Readings {
+		if open.Code != dsl.UntimedDeploys || open.System == nil {
 			continue
 		}
-		factor := fmt.Sprintf(" * %.4g", 1/t.Hours.Share())
-		isBelow := f.sys.Below(t.Node)
-		var found []*syntax.Deploys
-		var edits []model.Edit
-		for _, c := range everywhere[*syntax.Deploys](f) {
-			harms := func(d model.Deploys) bool { return isBelow[d.Service] && contains(c, d.Pos) }
-			if slices.ContainsFunc(f.sys.Deploys, harms) && !slices.ContainsFunc(written.All[*syntax.Binary](c), isProduct) {
-				found = append(found, c)
-				edits = append(edits, replace(c.Rate, syntax.Written(c.Rate)+factor))
+		for i, at := range open.At {
+			if t := f.sys.Targets[open.Targets[i]]; t.Over == 0 && t.Hours.Share() <= 1/differsMuch.Factor {
+				f.addCompiled(open, at).
+					means("Deploys happen around the clock, so only %.0f %% of them fall in the `hours` of `%s`.", 100*t.Hours.Share(), t.Name).
+					otherwise("If you deploy only in those hours").
+					help("%s", open.Help)
 			}
 		}
-		if found == nil {
-			continue
-		}
-		f.add(found[0], edits...).
-			means("Deploys happen around the clock, so only %.0f %% of them fall in the `hours` of `%s`.", 100*t.Hours.Share(), t.Name).
-			otherwise("If you deploy only in those hours").
-			help("To count all deploys, multiply their rate, as in `deploys RATE%s`.", factor)
 	}
 }
 

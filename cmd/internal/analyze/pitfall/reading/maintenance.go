@@ -120,7 +120,7 @@ func (f *finder) untimedMaintenance() {
 			continue
 		}
 		hours := f.busyHours(m)
-		if hours == nil || startsIn(m, hours) {
+		if hours == nil || !m.Misses(hours) {
 			continue
 		}
 		minutes := int(math.Mod(hours.Next(0), day)) / 60
@@ -130,15 +130,4 @@ func (f *finder) untimedMaintenance() {
 			otherwise("If it starts when those hours begin").
 			help("Add the time of day at which it starts, such as %s, before `for`.", opening)
 	}
-}
-
-// startsIn reports whether a round of m may start during hours. It assumes so unless the period is a whole number of
-// days. Seven rounds then reach every weekday on which a round ever starts.
-func startsIn(m *model.Maintenance, hours *model.Hours) bool {
-	for round := range 7 {
-		if hours.Open(m.First + float64(round)*m.Every) {
-			return true
-		}
-	}
-	return math.Mod(m.Every, day) != 0
 }

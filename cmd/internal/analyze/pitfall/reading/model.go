@@ -8,5 +8,10 @@ import (
 
 // Model returns m, the model in which r was found, as r reads it. Its System is nil if it has errors.
 func (r Reading) Model(ctx context.Context, m *compiled.Model) *compiled.Model {
+	if r.Compiled != nil {
+		m = new(*m)
+		m.System = r.Compiled
+		return m
+	}
 	return m.WithEdits(ctx, r.edits)
 }

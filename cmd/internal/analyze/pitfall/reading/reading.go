@@ -34,6 +34,8 @@ type Reading struct {
 	// Copied is set if the reading shares a dependency among copies. One statement can have several such readings.
 	Copied *CopiedDependency
 
+	Compiled *model.System // set in place of edits if the compiler has built the reading, so that verdicts allow for it
+
 	edits []model.Edit
 	turn  int // the number of earlier readings of the same pattern
 }
@@ -100,13 +102,13 @@ var table = []struct {
 	{"N321", (*finder).needAfterRepair, differsMuch},
 	{"N322", (*finder).allReplicas, differs},
 	{"N323", (*finder).crewHours, differs},
-	{"N324", (*finder).deploysAfterHours, differsMuch},
+	{dsl.UntimedDeploys, (*finder).deploysAfterHours, differsMuch},
 	{"N325", (*finder).unvotedAnswers, differsMuch},
 	{"N325", (*finder).byzantineQuorum, differsMuch},
 	{"N326", (*finder).idleFailure, differs},
 	{"N328", (*finder).separateClusters, differs},
 	{"N332", (*finder).separateReturns, differs},
-	{"N333", (*finder).untimedMaintenance, differs},
+	{dsl.UntimedMaintenance, (*finder).untimedMaintenance, differs},
 	{"N334", (*finder).commonRepairs, differsMuch},
 	{"N335", (*finder).workingDays, differs},
 	{"N337", (*finder).slowManualFailover, differs},
@@ -146,14 +148,20 @@ func Find(ctx context.Context, m *compiled.Model) []Reading {
 				if slices.ContainsFunc(r.edits, inUsedFile) {
 					openFiles()
 				}
-				sys := text.Load(r.edits)
+				sys := r.Compiled
+				if sys == nil {
+					sys = text.Load(r.edits)
+				}
 				if sys != nil {
+					sys = new(*sys)
 					sys.Mission = m.System.Mission
 					sys.MissionStated = m.System.MissionStated
 				}
 				return sys
 			})
-			isSame := func(other Reading) bool { return slices.Equal(other.edits, r.edits) }
+			isSame := func(other Reading) bool {
+				return slices.Equal(other.edits, r.edits) && other.Note.Second == r.Note.Second
+			}
 			if !m.Source.Ignores(r.Note) && !slices.ContainsFunc(all, isSame) {
 				all = append(all, *r)
 			}
@@ -167,6 +175,14 @@ func Find(ctx context.Context, m *compiled.Model) []Reading {
 func (f *finder) add(n syntax.Node, edits ...model.Edit) *Reading {
 	r := &Reading{edits: edits}
 	r.Note = model.Diagnostic{Severity: model.Note, Code: f.code, Pos: posOf(n), Second: edits[0].At, Label: "change it here"}
+	f.found = append(f.found, r)
+	return r
+}
+
+// addCompiled is add for a reading that the compiler has built.
+func (f *finder) addCompiled(open model.Reading, at model.Pos) *Reading {
+	r := &Reading{Compiled: open.System}
+	r.Note = model.Diagnostic{Severity: model.Note, Code: f.code, Pos: at, Second: at, Label: "change it here"}
 	f.found = append(f.found, r)
 	return r
 }

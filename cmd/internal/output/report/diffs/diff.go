@@ -73,7 +73,7 @@ type (
 		After    report.Measures `json:"after,omitzero"`                                          // the measures of the new version; absent if the result was removed
 		Downtime *float64        `json:"downtime_change,omitempty"`                               // the new downtime minus the old, in seconds per year; absent if it is not known precisely enough
 		Range    *changeRange    `json:"downtime_change_range,omitempty"`                         // the 90 % range of downtime_change, given the uncertainty of the params
-		Interval *changeInterval `json:"downtime_change_interval,omitempty"`                      // the confidence interval of the change in downtime, in seconds per year; present if a version is simulated, and 0 to 0 if an inexact result is certain to be unchanged
+		Interval *changeInterval `json:"downtime_change_interval,omitempty"`                      // the confidence interval of the change in downtime, in seconds per year; present if a version is simulated or has a best and a worst case, which it then covers, and 0 to 0 if an inexact result is certain to be unchanged
 		Nines    *float64        `json:"nines_change,omitempty"`                                  // the new nines minus the old; absent if that is unknown or infinite
 
 		Redefined []redefinition `json:"redefined,omitempty"` // the measures whose old and new values cannot be compared

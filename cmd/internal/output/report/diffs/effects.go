@@ -369,12 +369,15 @@ func (c *resultChange) changeSize(m model.Measure, change float64) model.Value {
 		low, high = -high, -low // the bounds of the absolute value
 	}
 	size.Method = model.Approximate
-	if c.Interval != nil && m == model.Downtime && !report.HasUnknownError(was) && !report.HasUnknownError(is) {
+	size.Bounded = true
+	size.Simplified = report.HasUnknownError(was) || report.HasUnknownError(is)
+	switch {
+	case is.SpansCases():
+		size.Note = is.Note
+	case c.Interval != nil && m == model.Downtime && !size.Simplified && max(was.Confidence, is.Confidence) > 0:
 		size.Method = model.Simulated
 		size.Confidence = max(was.Confidence, is.Confidence)
 	}
-	size.Bounded = true
-	size.Simplified = report.HasUnknownError(was) || report.HasUnknownError(is)
 	size.Low = low
 	size.High = high
 	return size
