@@ -54,6 +54,44 @@ type PlannedChange struct {
 // Fix returns the change without its cost.
 func (c PlannedChange) Fix() model.Improvement { return c.Improvement }
 
+// A Likeness is the same for changes of one kind and size, which differ only in what they are made to.
+type Likeness struct {
+	change                     model.Change
+	parts, added               int
+	where, cause, mode         string
+	what, from, to             string // of a number that moves
+	tolerates, stepTime        float64
+	isOwn, hasStorm, addsSpare bool
+}
+
+// LikenessOf returns the likeness of a change. It has none if it lists several subjects, or has numbers or settings for each.
+func LikenessOf(fix model.Improvement) (_ Likeness, ok bool) {
+	like := Likeness{
+		change:    fix.Change,
+		parts:     fix.Parts,
+		added:     fix.Added,
+		where:     fix.Where,
+		cause:     fix.Subject.Cause,
+		mode:      fix.Subject.Detail,
+		tolerates: fix.Tolerates,
+		stepTime:  fix.StepTime,
+		isOwn:     fix.IsOwn,
+		hasStorm:  fix.Storm != "",
+		addsSpare: fix.AddsSpare,
+	}
+	isSingle := fix.Subject.Name != "" && fix.Names == nil && fix.Subjects == nil
+	if m := fix.Move; m != nil {
+		like.what = m.What
+		like.mode = m.Mode
+		like.from = m.FromWords
+		like.to = m.ToWords
+		isSingle = len(m.Owners) == 1
+	}
+	hasDetails := fix.Change == model.Adopt || fix.Capacities != nil || fix.Settings() != nil ||
+		fix.NeedsReplication || fix.RaisesQuorum || fix.RaisedQuorum != ""
+	return like, isSingle && !hasDetails
+}
+
 // ChangesOf returns the steps of a plan as changes.
 func ChangesOf(p *model.Plan) (changes []PlannedChange) {
 	for _, step := range p.Steps {

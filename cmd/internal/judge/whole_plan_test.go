@@ -20,3 +20,27 @@ func TestBreaksSome(t *testing.T) {
 		}
 	}
 }
+
+func TestLikeness(t *testing.T) {
+	replica := model.Improvement{Change: model.OneMore, Parts: 1, Subject: model.Event{Name: "db"}}
+	want, _ := LikenessOf(replica)
+	for name, c := range map[string]struct {
+		vary    func(*model.Improvement)
+		isAlike bool
+	}{
+		"another subject":  {vary: func(fix *model.Improvement) { fix.Subject.Name = "cache" }, isAlike: true},
+		"another saving":   {vary: func(fix *model.Improvement) { fix.Saved = 60 }, isAlike: true},
+		"another kind":     {vary: func(fix *model.Improvement) { fix.Change = model.Fallback }},
+		"another size":     {vary: func(fix *model.Improvement) { fix.Parts = 2 }},
+		"another place":    {vary: func(fix *model.Improvement) { fix.Where = "zone[2]" }},
+		"a retry storm":    {vary: func(fix *model.Improvement) { fix.Storm = "`db` risks a retry storm." }},
+		"a larger quorum":  {vary: func(fix *model.Improvement) { fix.RaisedQuorum = "write" }},
+		"several subjects": {vary: func(fix *model.Improvement) { fix.Names = []string{"db", "cache"} }},
+	} {
+		other := replica
+		c.vary(&other)
+		if got, ok := LikenessOf(other); (ok && got == want) != c.isAlike {
+			t.Errorf("%s: got %+v and %v", name, got, ok)
+		}
+	}
+}

@@ -73,7 +73,7 @@ func (v TargetView) FixesAndRemarks(planned []model.Improvement) (t layout.Block
 			t.Rows = append(t.Rows, []string{summary.FixHeading(judge.GroupOf(fix)), "", "", "", ""})
 			indent = "  "
 		}
-		action := v.actionText(alike) + unlikePlan(fix, planned)
+		action := ActionOfAlike(v.System, alike) + unlikePlan(fix, planned)
 		t.Rows = append(t.Rows, append([]string{indent + action}, v.effectCells(fix)...))
 	}
 	t.Footnotes = append(v.fixFootnotes(fixes), unfixed...)
@@ -151,7 +151,7 @@ func (v TargetView) classifyFixes() classifiedFixes {
 			fixes.unclear = append(fixes.unclear, alike...)
 		case share <= -least && v.Complete:
 			if reason := summary.HarmReason(v.System, fix); reason != "" {
-				fixes.harmful = append(fixes.harmful, v.actionText(alike)+v.harmText(fix, -share)+". "+reason)
+				fixes.harmful = append(fixes.harmful, ActionOfAlike(v.System, alike)+v.harmText(fix, -share)+". "+reason)
 			}
 		case share >= least && !judge.IsOverkill(v.Explanation, fix):
 			helpful = append(helpful, alike)
@@ -502,10 +502,10 @@ func (v TargetView) simulatedNines(fix model.Improvement) model.Value {
 	return nines
 }
 
-// actionText returns the first fix in alike as an instruction. The other fixes have the same effect, and their
-// components follow, as in " (same for db, cache)".
-func (v TargetView) actionText(alike []model.Improvement) string {
-	names := summary.NamesIn(v.System)
+// ActionOfAlike returns the first of some fixes of sys as an instruction. The other fixes are the same for other
+// components, whose names follow, as in " (same for db, cache)".
+func ActionOfAlike(sys *model.System, alike []model.Improvement) string {
+	names := summary.NamesIn(sys)
 	text := safe.Text(names.ShownFix(alike[0]).String())
 	var others []string
 	for _, fix := range alike[1:] {

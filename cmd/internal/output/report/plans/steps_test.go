@@ -1,7 +1,10 @@
 package plans
 
 import (
+	"fmt"
 	"math"
+	"slices"
+	"strings"
 	"testing"
 
 	"nines/cmd/internal/judge"
@@ -14,6 +17,37 @@ func TestSavingText(t *testing.T) {
 		step := model.Step{Improvement: model.Improvement{Saved: saved, Unavailability: 0.001}} // 8.76 h remain.
 		if got := savingText(p, step); got != want {
 			t.Errorf("for %g s, got %q, want %q", saved, got, want)
+		}
+	}
+}
+
+// TestLongPlanSharesRows has some replicas, each of which saves an hour and costs 10, and then two repairs of different sizes.
+func TestLongPlanSharesRows(t *testing.T) {
+	for name, c := range map[string]struct {
+		replicas   int
+		isComplete bool
+		rows       int
+		first      string
+	}{
+		"long":   {replicas: 11, rows: 3, first: "add a second db0 (same for db1, db2, 8 more)|11 h|9 h|+110|120/h|line 1"},
+		"short":  {replicas: 10, rows: 12, first: "add a second db0|1 h|19 h|+10|120/h|line 1"},
+		"in all": {replicas: 11, isComplete: true, rows: 13, first: "add a second db0|1 h|19 h|+10|120/h|line 1"},
+	} {
+		r := unreached()
+		r.Complete = c.isComplete
+		p := r.Plans[0]
+		for i := range c.replicas + 2 {
+			fix := model.Improvement{Change: model.OneMore, Parts: 1, Saved: 3600, Unavailability: float64(19-i) * 3600 / model.Year}
+			fix.Subject = model.Event{Name: fmt.Sprint("db", i), Pos: model.Pos{File: r.File, Line: i + 1}}
+			if i >= c.replicas {
+				fix.Move = &model.Move{Owners: []string{fix.Subject.Name}, ToWords: fmt.Sprint(i, " min")}
+			}
+			p.Steps = append(p.Steps, model.Step{Improvement: fix, Cost: 10})
+		}
+		table := r.stepTable(judge.ChangesOf(&p), true /* priced */, p)
+		hintsAtAll := slices.ContainsFunc(table.Footnotes, func(note string) bool { return strings.Contains(note, "--all") })
+		if first := strings.Join(table.Rows[0], "|"); len(table.Rows) != c.rows || first != c.first || hintsAtAll != (c.rows == 3) {
+			t.Errorf("%s: got %d rows from %q, and %q", name, len(table.Rows), first, table.Footnotes)
 		}
 	}
 }

@@ -18,3 +18,13 @@ func TestStoppedPlanSaysSo(t *testing.T) {
 		}
 	}
 }
+
+func TestStoppedSearchRulesOutNoPlan(t *testing.T) {
+	for _, changes := range [][]judge.PlannedChange{nil, {{}}} {
+		r := unreached()
+		r.Whole = &judge.WholePlan{System: r.System, Status: model.Fail, Changes: changes, IsStopped: true}
+		if got := r.wholeOutcome(); !strings.HasPrefix(got, "the search was stopped") {
+			t.Errorf("with %d changes: got %q", len(changes), got)
+		}
+	}
+}
