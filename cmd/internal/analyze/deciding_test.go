@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"testing"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/load"
 	"nines/model/modeltest"
 )
@@ -33,6 +34,23 @@ func TestDecidingParam(t *testing.T) {
 		if got != want {
 			t.Errorf("got %q, want %q for\n%s", got, want, text)
 		}
+	}
+}
+
+// TestDecidingParamOfSimulatedService has the param that decides after several that do not.
+func TestDecidingParamOfSimulatedService(t *testing.T) {
+	const text = `
+param a = 10s
+param b = 10s
+param p = 2h
+component pod { fails every 20d repair 10m }
+component db { fails every 30d repair p }
+standby web { pod x 2 detect a switch b }
+service top { needs web, db }
+slo top 99.9%`
+	d := analyzerOf(t, load.Stdin, text).DecidingParam(answer.WithoutSolver(t.Context()), "top")
+	if d == nil || d.Name != "p" {
+		t.Errorf("got %+v", d)
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/analyze/improve"
+	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
 
@@ -44,6 +46,18 @@ func newProber(points []*Analyzer) *prober {
 
 // isSpent reports whether too little work is left to decide all requirements of another variant.
 func (p *prober) isSpent() bool { return max(p.perPoint, p.last) > p.left }
+
+// clearlyMisses reports whether a short simulation shows that a misses a limit on the downtime. That takes about a tenth of
+// the work of status, unless the model is quick to solve.
+func (p *prober) clearlyMisses(ctx context.Context, a *Analyzer) bool {
+	limits := lists.Filter(a.Requirements(), func(q *model.Requirement) bool { return improve.Allowed(a.System, q) <= 1 })
+	d := a.engines().DecideClear(ctx, a.System, limits)
+	if d == nil {
+		return false
+	}
+	p.left -= a.setupWork() + answer.StepsPerEvent*d.Simulation.Events
+	return slices.ContainsFunc(d.Verdicts, func(v model.Verdict) bool { return v.Status == model.Fail })
+}
 
 // status returns the worst verdict of `nines eval` on some requirements of a. It is undecided after any error, and
 // without requirements.
