@@ -30,14 +30,19 @@ func InBackground[T any](ctx context.Context, workers int, task func() T) (wait 
 // its own, which knows the results and the story that a has now. Neither has any effect on the other afterward.
 func Beside[T any](ctx context.Context, a *Analyzer, task func(*Analyzer) (T, error)) (wait func() (T, error)) {
 	own := a.afresh()
+	own.copyResultsOf(a)
 	own.memory.story = a.memory.story
 	own.memory.risks = slices.Clone(a.memory.risks)
 	own.memory.mttf = maps.Clone(a.memory.mttf)
-	for _, r := range a.memory.results {
-		r.answer = withResults(r.answer, copyResults(r.answer.Results, nil))
-		own.memory.results = append(own.memory.results, r)
-	}
 	return start(ctx, a.Workers, func() (T, error) { return task(own) })
+}
+
+// copyResultsOf makes a remember the results that other has now. Both must have the same model.
+func (a *Analyzer) copyResultsOf(other *Analyzer) {
+	for _, r := range other.memory.results {
+		r.answer = withResults(r.answer, copyResults(r.answer.Results, nil))
+		a.memory.results = append(a.memory.results, r)
+	}
 }
 
 // Afresh is like Beside, but the analyzer of the task remembers no results. Those would let a search go further within
