@@ -106,33 +106,6 @@ func TestShareNear(t *testing.T) {
 	}
 }
 
-// TestWorthWidening has two failovers that cause 1/8 and 3/8 of the downtime. At twice the limit, half of it must go.
-func TestWorthWidening(t *testing.T) {
-	const text = `
-component pod { fails every 100d repair 10m }
-component disk { fails every 100d repair 4m }
-standby quick { pod x 2 switch 1m }
-standby slow { pod x 2 switch 3m }
-service top { needs quick, slow, disk }`
-	opts := optionsForModel(t, text, always(1))
-	for _, c := range []struct {
-		excess         float64
-		hasDials, want bool
-	}{
-		{excess: 1.9, want: true},
-		{excess: 2.1},
-		{excess: 100, hasDials: true, want: true},
-	} {
-		s := start(t, withRules(opts, always(c.excess)))
-		if !c.hasDials {
-			s.dials = nil
-		}
-		if got := s.isWorthWidening(nil, s.Wanted[0]); got != c.want {
-			t.Errorf("%+v: got %v", c, got)
-		}
-	}
-}
-
 // TestNarrow narrows the search only for a limit on the downtime of a large model, and only before it has listed candidates.
 func TestNarrow(t *testing.T) {
 	opts := optionsForModel(t, plain, rule{text: downtimeLimit, excess: always(2).excess}, always(2))
@@ -151,30 +124,32 @@ func TestNarrow(t *testing.T) {
 		s := start(t, opts)
 		s.offer(t, c.offered)
 		s.dials = make([]*dials.Dial, c.dials)
-		if got := s.narrow(c.q); got != c.want {
+		s.narrow(c.q)
+		if got := s.causes[c.q] != nil; got != c.want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}
 }
 
-// TestNarrowSearchGoesOn begins with a replica of a as the only candidate. If that helps, the search adds the candidates for
-// the causes that it leaves. If not, it takes all.
+// TestNarrowSearchGoesOn begins with a replica of a as the only candidate. Unless that is enough, the search adds the
+// candidates for the causes that it leaves, and then all.
 func TestNarrowSearchGoesOn(t *testing.T) {
 	opts := optionsForModel(t, plain, always(2))
 	for name, c := range map[string]struct {
-		excess                func(design) float64
-		isNarrowed, listsMore bool
+		excess                       func(design) float64
+		isFound, isNarrow, listsMore bool
 	}{
-		"it is enough": {excess: func(d design) float64 { return 3 / d.a }, isNarrowed: true},
-		"it helps":     {excess: func(d design) float64 { return 9 / min(d.a, 3) / d.b }, isNarrowed: true, listsMore: true},
-		"it does not":  {excess: func(d design) float64 { return 3 / d.b }, listsMore: true},
+		"it is enough":  {excess: func(d design) float64 { return 3 / d.a }, isFound: true, isNarrow: true},
+		"it helps":      {excess: func(d design) float64 { return 9 / min(d.a, 3) / d.b }, isFound: true, isNarrow: true, listsMore: true},
+		"another does":  {excess: func(d design) float64 { return 3 / d.b }, isFound: true, isNarrow: true, listsMore: true},
+		"nothing helps": {excess: always(2).excess, listsMore: true},
 	} {
 		s := start(t, withRules(opts, rule{excess: c.excess}))
 		q := s.Wanted[0]
 		s.offer(t, "a x 3")
 		s.causes[q] = []model.Cost{{Name: "a", Share: 1}}
 		p, found := s.growWithAll(nil, q, nil)
-		if !found || !s.meets(p, q) || (s.causes[q] != nil) != c.isNarrowed || (len(s.listed[q]) > 1) != c.listsMore {
+		if found != c.isFound || (s.causes[q] != nil) != c.isNarrow || (len(s.listed[q]) > 1) != c.listsMore {
 			t.Errorf("%s: got %q and %v, with %d causes and %d candidates", name, namesOf(p), found, len(s.causes[q]), len(s.listed[q]))
 		}
 	}

@@ -2,6 +2,7 @@ package reach
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
@@ -15,9 +16,25 @@ import (
 
 // This file turns the steps that a search has chosen into its result.
 
+// A Checker returns the model with some edits, and the verdicts of `nines check` on all its requirements.
+type Checker func(context.Context, []model.Edit) (*model.System, []model.Verdict, error)
+
+// remembering returns a Checker that asks check only once about each version of the model.
+func remembering(check Checker) Checker {
+	systems := map[string]*model.System{}
+	verdicts := map[string][]model.Verdict{}
+	return func(ctx context.Context, edits []model.Edit) (_ *model.System, _ []model.Verdict, err error) {
+		key := answer.EditsKey(edits)
+		if systems[key] == nil {
+			systems[key], verdicts[key], err = check(ctx, edits)
+		}
+		return systems[key], verdicts[key], err
+	}
+}
+
 // check returns some steps with the verdicts of `nines check` or, after an interrupt, with those that the search has.
 func (s *search) check(steps plan) (*judge.WholePlan, error) {
-	steps = s.asFixes(steps).listed()
+	steps = s.asFixes(steps).grouped().listed()
 	sys, after, err := s.verdictsWith(steps)
 	if err != nil {
 		return nil, err
@@ -126,10 +143,14 @@ func (s *search) compare(found *judge.WholePlan, after []model.Verdict) {
 	}
 }
 
-// knownVerdicts returns the verdicts that the search has for sys, the model with some steps. The others are undecided.
+// knownVerdicts returns the verdicts that the search has for sys, the model with some steps. The others are undecided, and
+// so is a pass that it has taken on trust.
 func (s *search) knownVerdicts(steps plan, sys *model.System) (verdicts []model.Verdict) {
 	for _, before := range s.Before {
 		v := s.verdict(steps, before.Requirement)
+		if v.Status == model.Pass && s.isOnTrust(before.Requirement, v) {
+			v.Status = model.Undecided
+		}
 		if v.Requirement = derive.RestatedRequirement(sys, before.Requirement, s.Rater.System); v.Requirement != nil {
 			verdicts = append(verdicts, v)
 		}

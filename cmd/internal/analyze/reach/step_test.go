@@ -54,3 +54,10 @@ func TestGivesSpare(t *testing.T) {
 		}
 	}
 }
+
+func TestGroupedJoinsAlikeSteps(t *testing.T) {
+	s := start(t, optionsForModel(t, plain))
+	if got := namesOf(s.steps(t, "a repair 4h, b repair 2h, c repair 4h").grouped()); got != "a repair 4h, c repair 4h, b repair 2h" {
+		t.Errorf("got %q", got)
+	}
+}

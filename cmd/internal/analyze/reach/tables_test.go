@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/model"
 )
 
@@ -42,7 +43,9 @@ func simulated(r rule) rule {
 // withRules gives the requirements of opts other rules. The rows of a table then share their compiled models.
 func withRules(opts Options, rules ...rule) Options {
 	opts.Check = checkBy(opts.Rater, rules...)
-	opts.invented = func(sys *model.System, q *model.Requirement, _ bool) model.Verdict { return decideBy(rules)(sys, q) }
+	opts.invented = func(sys *model.System, q *model.Requirement, _ answer.DecideOptions) model.Verdict {
+		return decideBy(rules)(sys, q)
+	}
 	return opts
 }
 

@@ -127,16 +127,20 @@ func TestShareEffort(t *testing.T) {
 	}
 	opts := optionsForModel(t, plain, product(16))
 	for name, c := range map[string]struct {
-		most       float64
-		lowersRate bool // the second time counts as a failure rate
-		from, want string
+		most        float64
+		lowersRate  bool // the second time counts as a failure rate
+		isSimulated bool
+		from, want  string
 	}{
+		"not by simulation":          {most: 16, isSimulated: true, from: "a repair 2h", want: "a repair 2h"},
 		"a factor of 4 is shared":    {most: 16, from: "a repair 2h", want: "a repair 4h, b repair 4h"},
 		"not with a failure rate":    {most: 16, lowersRate: true, from: "a repair 2h", want: "a repair 2h"},
 		"a factor of 2.7 is not":     {most: 24, from: "a repair 3h", want: "a repair 3h"},
 		"two modest ones fall short": {most: 8, from: "a repair 1h", want: "a repair 1h"},
 	} {
-		s := start(t, withRules(opts, product(c.most)))
+		r := product(c.most)
+		r.simulated = c.isSimulated
+		s := start(t, withRules(opts, r))
 		s.goals = s.Wanted
 		s.offer(t, "a repair 1h, b repair 1h")
 		if c.lowersRate {

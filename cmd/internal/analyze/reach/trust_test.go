@@ -1,0 +1,221 @@
+package reach
+
+import (
+	"context"
+	"testing"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/words/lists"
+	"nines/model"
+)
+
+// withEstimates makes every verdict of the search rest on an estimate. Without its cross-check, that is too good by a factor.
+// It returns the number of cross-checks so far.
+func withEstimates(opts *Options, r rule, factor float64) (checks *int) {
+	checks = new(int)
+	tooGood := rule{text: r.text, excess: func(d design) float64 { return r.excess(d) / factor }}
+	opts.invented = func(sys *model.System, q *model.Requirement, how answer.DecideOptions) model.Verdict {
+		used := tooGood
+		if !how.Unchecked {
+			used = r
+			*checks++
+		}
+		v := decideBy([]rule{used})(sys, q)
+		v.Value.Estimated = true
+		return v
+	}
+	return checks
+}
+
+func TestSoundEstimatesAreCheckedOnce(t *testing.T) {
+	r := repairWithin(4)
+	opts := optionsFor(t, r)
+	checks := withEstimates(&opts, r, 1)
+	want := unchanged
+	want.repairA = 4
+	if expectDesign(t, opts, want); *checks != 1 {
+		t.Errorf("got %d cross-checks, want one for the first plan that passes", *checks)
+	}
+}
+
+// With the factor 2, the first plan passes its cross-check, and only the one with its dial turned back fails. With 6, both fail.
+func TestMisleadingEstimates(t *testing.T) {
+	for _, factor := range []float64{2, 6} {
+		r := repairWithin(1)
+		opts := optionsFor(t, r)
+		withEstimates(&opts, r, factor)
+		want := unchanged
+		want.repairA = 1
+		steps, found, err := Alone(t.Context(), opts, opts.Wanted[0], Thorough)
+		if got := designOf(opts.Rater.Load((&model.Plan{Steps: steps}).Edits())); !found || err != nil || got != want {
+			t.Errorf("factor %g: got %+v and %v, want %+v", factor, got, err, want)
+		}
+		expectDesign(t, opts, want)
+	}
+}
+
+// withHistories makes every verdict of the search simulated. One that short histories may decide is too good by a factor. It
+// returns the versions that Check has been asked about.
+func withHistories(opts *Options, r rule, factor float64) (asked *[]design) {
+	asked = new([]design)
+	tooGood := rule{excess: func(d design) float64 { return r.excess(d) / factor }, simulated: true}
+	opts.invented = func(sys *model.System, q *model.Requirement, how answer.DecideOptions) model.Verdict {
+		if how.RoughValues {
+			return decideBy([]rule{tooGood})(sys, q)
+		}
+		return decideBy([]rule{simulated(r)})(sys, q)
+	}
+	check := checkBy(opts.Rater, simulated(r))
+	opts.Check = func(ctx context.Context, edits []model.Edit) (*model.System, []model.Verdict, error) {
+		*asked = append(*asked, designOf(opts.Rater.Load(edits)))
+		return check(ctx, edits)
+	}
+	return asked
+}
+
+// TestShortHistoriesWeakenNoPromise has short histories that are off by a factor. Every search must still find the right plan.
+func TestShortHistoriesWeakenNoPromise(t *testing.T) {
+	for name, c := range map[string]struct {
+		excess            func(design) float64
+		factor            float64
+		replicas, repairA float64
+		skipsAlone        bool
+	}{
+		"they are right":           {excess: repairWithin(2.2).excess, factor: 1, replicas: 2, repairA: 2},
+		"a dial goes back too far": {excess: repairWithin(2.2).excess, factor: 2, replicas: 2, repairA: 2},
+		"a step is left out": {
+			excess: func(d design) float64 { return d.repairA / 2.2 * max(1, 10-3*d.a) },
+			factor: 5, replicas: 3, repairA: 2,
+		},
+		"no step seems needed": {excess: repairWithin(4.4).excess, factor: 2, replicas: 2, repairA: 4},
+		"no plan seems to be enough": {
+			excess: func(d design) float64 { return max(0.99, d.repairA/2.2) },
+			factor: 0.95, replicas: 2, repairA: 2, skipsAlone: true,
+		},
+	} {
+		r := rule{text: downtimeLimit, excess: c.excess}
+		opts := optionsForModel(t, plain, r)
+		asked := withHistories(&opts, r, c.factor)
+		want := unchanged
+		want.a = c.replicas
+		want.repairA = c.repairA
+		found := find(t, opts)
+		if got := designOf(found.System); found.Status != model.Pass || c.excess(got) > 1 || got != want && !c.skipsAlone {
+			t.Errorf("%s: got %+v with the status %s, want %+v", name, got, found.Status, want)
+		}
+		if len(lists.Unique(*asked)) < len(*asked) {
+			t.Errorf("%s: a version was checked twice: %+v", name, *asked)
+		}
+		steps, isFound, err := Alone(t.Context(), opts, opts.Wanted[0], Thorough)
+		got := designOf(opts.Rater.Load((&model.Plan{Steps: steps}).Edits()))
+		if !c.skipsAlone && (!isFound || err != nil || got != want) {
+			t.Errorf("%s, alone: got %+v, %v and %v, want %+v", name, got, isFound, err, want)
+		}
+	}
+}
+
+// TestAtLimit has a plan that passes in haste, and then gets a full simulation.
+func TestAtLimit(t *testing.T) {
+	opts := optionsForModel(t, plain, simulated(rule{text: downtimeLimit, excess: always(0.5).excess}))
+	for _, c := range []struct {
+		status        model.Status
+		value, margin float64
+		want          bool
+	}{
+		{status: model.Pass, value: 0.97, margin: 0.01},
+		{status: model.Fail, value: 1.5, margin: 0.3, want: true},
+		{status: model.Undecided, value: 0.97, margin: 0.04, want: true},
+		{status: model.Undecided, value: 0.93, margin: 0.08},
+		{status: model.Undecided, value: 0.97, margin: 0.3},
+	} {
+		s := start(t, opts)
+		s.invented = func(sys *model.System, q *model.Requirement, how answer.DecideOptions) model.Verdict {
+			v := opts.invented(sys, q, how)
+			if !how.Provisional {
+				v.Status = c.status
+				v.Value.Value, v.Value.Low, v.Value.High = c.value, c.value-c.margin, c.value+c.margin
+				v.Value.Bounded = true
+				v.Value.Confidence = answer.Confidence
+			}
+			return v
+		}
+		p := s.steps(t, "a x 3")
+		if !s.meets(p, s.Wanted[0]) || s.isAtLimit(p, s.Wanted[0]) != c.want {
+			t.Errorf("%+v: got the opposite", c)
+		}
+	}
+}
+
+// TestSearchGoesOnAfterCheck has short histories that ask too little, for a goal beside a hopeless requirement.
+func TestSearchGoesOnAfterCheck(t *testing.T) {
+	r := rule{text: downtimeLimit, excess: repairWithin(2.2).excess}
+	hopeless := rule{text: otherLimit, excess: always(9).excess}
+	opts := optionsForModel(t, plain, r, hopeless)
+	opts.invented = func(sys *model.System, q *model.Requirement, how answer.DecideOptions) model.Verdict {
+		if how.RoughValues {
+			return decideBy([]rule{simulated(repairWithin(6)), hopeless})(sys, q)
+		}
+		return decideBy([]rule{simulated(r), hopeless})(sys, q)
+	}
+	if found := find(t, opts); found.After[0].Status != model.Pass || found.IsFound() {
+		t.Errorf("got %+v with the status %s", designOf(found.System), found.Status)
+	}
+}
+
+// TestCheckRefutesEverySearch has simulations that are all too good, so the plan must not count as found.
+func TestCheckRefutesEverySearch(t *testing.T) {
+	opts := optionsForModel(t, plain, simulated(rule{text: downtimeLimit, excess: repairWithin(4).excess}))
+	opts.Check = checkBy(opts.Rater, simulated(repairWithin(0.1)))
+	if found := find(t, opts); found.IsFound() || found.After[0].Status != model.Fail {
+		t.Errorf("got %+v with the status %s", designOf(found.System), found.Status)
+	}
+}
+
+// TestObstacleIsConfirmed has a faster repair that --keep rules out, and that may be enough only in short histories.
+func TestObstacleIsConfirmed(t *testing.T) {
+	for least, want := range map[float64]int{0.5: 1, 1.5: 0} {
+		r := rule{text: downtimeLimit, excess: func(d design) float64 { return max(least, d.repairA) }}
+		opts := optionsForModel(t, plain, r)
+		opts.Keep = []string{"a"}
+		withHistories(&opts, r, 2)
+		if got := find(t, opts).Obstacles; len(got) != want {
+			t.Errorf("at best %g times the limit: got %+v", least, got)
+		}
+	}
+}
+
+func TestInterruptShowsNoHastyPass(t *testing.T) {
+	opts := optionsForModel(t, plain, simulated(rule{text: downtimeLimit, excess: repairWithin(4).excess}))
+	for isHasty, want := range map[bool]model.Status{true: model.Undecided, false: model.Pass} {
+		s := start(t, opts)
+		s.isHasty = isHasty
+		p := s.steps(t, "a repair 2h")
+		s.verdict(p, s.Wanted[0])
+		s.stop(nil)
+		if found, err := s.check(p); err != nil || found.After[0].Status != want {
+			t.Errorf("hasty: %v: got %+v and %v", isHasty, found, err)
+		}
+	}
+}
+
+func TestWhichEstimatesAreTrusted(t *testing.T) {
+	opts := optionsForModel(t, plain, always(2))
+	for name, c := range map[string]struct {
+		task   answer.Task
+		isWary bool
+		checks int
+	}{
+		"a trial":                {task: answer.Trial},
+		"a confirmation":         {task: answer.Confirmation},
+		"a comparison":           {task: answer.Comparison, checks: 1},
+		"a cross-check":          {task: checked, checks: 1},
+		"a trial, once deceived": {task: answer.Trial, isWary: true, checks: 1},
+	} {
+		checks := withEstimates(&opts, always(2), 1)
+		s := start(t, opts)
+		s.isWary = c.isWary
+		if s.decideOnTrust(c.task, s.Rater.System, s.Wanted[0]); *checks != c.checks || s.isWary != c.isWary {
+			t.Errorf("%s: got %d cross-checks, want %d; wary: %v", name, *checks, c.checks, s.isWary)
+		}
+	}
+}
