@@ -190,6 +190,9 @@ func (src *Source) addCases(b *builder, opts Options) {
 	for i, a := range assumes {
 		if t := &sys.Targets[i]; a != (model.Assumption{}) {
 			isTolerated := func(node int) bool { return b.unrepairedBelow(&model.Target{Node: node}) != nil }
+			if starts := b.firstTaken(t, func(s lower.Shortcut) bool { return s == lower.UnknownStarts }); starts != nil {
+				a = model.Assumption{Why: starts.Why(), Help: starts.Help} // Its cases are the widest.
+			}
 			a.Repairs = b.unrepairedBelow(t) != nil
 			a.Tolerates = a.Repairs && slices.ContainsFunc(derive.TolerantNodes(sys, *t), isTolerated)
 			if a.Loads = differsInLoad[i]; a.Loads {

@@ -2,6 +2,7 @@ package dsl
 
 import (
 	"context"
+	"sync"
 
 	"nines/dsl/internal/eval"
 	"nines/dsl/internal/symbols"
@@ -56,6 +57,19 @@ func (opts Options) fixer() eval.Fixer {
 	return func(keyword, text string, pos model.Pos) bool {
 		return opts.Fix(AssumedTime{Keyword: keyword, Text: text, Pos: pos})
 	}
+}
+
+// readingFilesOnce returns opts with an Open that remembers its results. The cases and readings of a model then have the
+// same files, whenever they are compiled.
+func (opts Options) readingFilesOnce() Options {
+	if open := opts.Open; open != nil {
+		var files sync.Map
+		opts.Open = func(from, name string) (File, error) {
+			read, _ := files.LoadOrStore([2]string{from, name}, sync.OnceValues(func() (File, error) { return open(from, name) }))
+			return read.(func() (File, error))()
+		}
+	}
+	return opts
 }
 
 // asOpener converts a function like Options.Open. It returns nil for nil.

@@ -1,6 +1,8 @@
 package dsl
 
 import (
+	"context"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -23,7 +25,15 @@ func either(text string, choice int) string {
 
 const readingParts = "component a, b, c, d { fails every 30d repair 1h }\n"
 
-// TestReadingsAreTheirSpellings checks that the last reading of a model is the model in which all is spelled out.
+// countReadings includes the combinations.
+func countReadings(sys *model.System) (count int) {
+	for _, r := range sys.Readings {
+		count += 1 + countReadings(r.Compile())
+	}
+	return count
+}
+
+// TestReadingsAreTheirSpellings checks that all readings of a model together are the model in which all is spelled out.
 func TestReadingsAreTheirSpellings(t *testing.T) {
 	const (
 		office = " hours mon-fri 08:00-16:24 " // a quarter of the week
@@ -37,11 +47,13 @@ func TestReadingsAreTheirSpellings(t *testing.T) {
 		{"service s { runs a x 2  deploys «5/w|20/w» drops 5s" + office + "}", 1},
 		{"service s { deploys «5/w|20/w» downtime 20s" + office + "}", 1},
 		{"service s { deploys «2/w + 3/w|20/w» bad 2% detect 2 * 5m rollback 10m" + office + "}", 1},
+		{"param teams = 5\nservice s { deploys «1/w * teams|20/w»" + bad + office + "}", 1},
 		{"deploys «5/w|20/w»" + bad + "\nservice back { needs a }\nservice s { needs back" + office + "}", 1},
 		{"service back { deploys 1/w * 1" + bad + "}\nservice s { needs back  deploys «5/w|20/w»" + bad + office + "}", 1},
 
 		{"service s { needs a  maintenance every 1w «|from 8h» for 1h" + office + "}", 1},
 		{"service s { needs a  maintenance every 1d «|from 8h» for 1h  hours tue-fri 08:00-18:00 }", 1},
+		{"service s { needs a  maintenance every 1d «|from 8h» for 1h  hours mon-fri 08:00-18:00, sat 00:00-02:00 }", 1},
 		{"service s { needs a  maintenance every 12h «|from 1h» for 1h  hours 13:00-17:00 }", 1},
 		{"service s { needs a  maintenance every 1w «|from 32h» for 1h  hours tue-fri 08:00-18:00 }", 1},
 		{"maintenance m { takes a every 1w «|from 8h» for 1h }\nmaintenance n { takes b every 1w «|from 8h» for 1h }\n" +
@@ -67,14 +79,16 @@ func TestReadingsAreTheirSpellings(t *testing.T) {
 		{"service s { needs «a and b|(a and b)» or c  «sla 99.9%|»  deploys «5/w|20/w»" + bad + office + "}", 7},
 	} {
 		sys, target := compiledWithS(t, readingParts+either(c.text, 0))
-		if len(sys.Readings) != c.readings {
-			t.Errorf("%s: got %d readings, want %d", c.text, len(sys.Readings), c.readings)
+		index := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == target.Name })
+		if got := countReadings(sys); got != c.readings {
+			t.Errorf("%s: got %d readings, want %d", c.text, got, c.readings)
 			continue
 		}
-		last := sys.Readings[len(sys.Readings)-1]
-		index := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == target.Name })
+		for sys.Readings != nil && slices.Contains(sys.Readings[0].Targets, index) {
+			sys = sys.Readings[0].Compile()
+		}
 		spelled, same := compiledWithS(t, readingParts+either(c.text, 1))
-		if !slices.Contains(last.Targets, index) || derive.Fingerprints(last.System)[index] != derive.FingerprintOf(spelled, *same) {
+		if derive.Fingerprints(sys)[index] != derive.FingerprintOf(spelled, *same) {
 			t.Errorf("%s: the reading is not the second spelling", c.text)
 		}
 	}
@@ -89,6 +103,7 @@ func TestSettledStatementsHaveNoReading(t *testing.T) {
 	for _, text := range []string{
 		"service s { " + deploys + " }",
 		"service s { deploys 5/w * 1 bad 2% detect 5m rollback 10m" + office + "}",
+		"service s { deploys 5/w * (168 / 50) bad 2% detect 5m rollback 10m" + office + "}",
 		"service back { " + deploys + " } # nines: ignore N324\nservice s { needs back " + deploys + office + "}",
 		"service other { " + deploys + " }\nservice s { needs a" + office + "}",
 
@@ -131,10 +146,35 @@ func TestReadingConcernsItsTargets(t *testing.T) {
 	factors := map[string]float64{}
 	for _, r := range sys.Readings {
 		for _, target := range r.Targets {
-			factors[sys.Targets[target].Name] = r.System.Deploys[0].Rate / sys.Deploys[0].Rate
+			factors[sys.Targets[target].Name] = r.Compile().Deploys[0].Rate / sys.Deploys[0].Rate
 		}
 	}
 	if len(sys.Readings) != 2 || len(factors) != 3 || factors["s"] != 4 || factors["twin"] != 4 || factors["half"] != 2 {
 		t.Errorf("got %d readings with the factors %v", len(sys.Readings), factors)
+	}
+}
+
+// TestReadingKeepsItsFiles compiles a reading after a used file has changed, and after the load was canceled.
+func TestReadingKeepsItsFiles(t *testing.T) {
+	used := "service back { deploys 5/w bad 2% detect 5m rollback 10m }"
+	ctx, cancel := context.WithCancel(t.Context())
+	open := func(_, name string) (File, error) { return File{Name: name, Text: []byte(used)}, nil }
+	sys, _ := Load("model.nines", []byte("use \"back.nines\" as b\nservice s { needs b.back  hours 00:00-12:00 }"), Options{Open: open, Context: ctx})
+	cancel()
+	used = "service back { never fails }"
+	if other := sys.Readings[0].Compile(); other == nil || other.Deploys[0].Rate != 2*sys.Deploys[0].Rate {
+		t.Errorf("got %+v, want twice the deploys", other)
+	}
+}
+
+// TestMonthlyRoundsAtMidnight checks that the rounds of a month, which is no whole number of days, keep their time of day.
+func TestMonthlyRoundsAtMidnight(t *testing.T) {
+	for _, every := range []string{"1mo", "3mo"} {
+		sys, _ := compiledWithS(t, readingParts+"service s { needs a  maintenance every "+every+" 00:00 for 4h  hours mon-fri 08:00-18:00 }")
+		for _, m := range sys.Maintenances {
+			if math.Mod(m.First, 86400) != 0 || math.Mod(m.Every, 86400) != 0 {
+				t.Errorf("every %s: a round is due after %g h, and then every %g h", every, m.First/3600, m.Every/3600)
+			}
+		}
 	}
 }

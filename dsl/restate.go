@@ -28,6 +28,7 @@ func (src *Source) LoadWithRequirementsOf(earlier *Source, earlierOpts, opts Opt
 		return nil, nil
 	}
 	restated := newRestatement(old)
+	opts = opts.readingFilesOnce()
 	opts.prepare = func(b *builder) {
 		b.Earlier = restated.eval
 		b.declare.Restate = func(statements []syntax.Statement, usedAs string) []syntax.Statement {
@@ -55,7 +56,7 @@ func (src *Source) LoadWithRequirementsOf(earlier *Source, earlierOpts, opts Opt
 		}
 		if !b.HasErrors() {
 			b = src.withCases(b, opts)
-			src.addReadings(b, opts)
+			src.addReadings(b, opts, 0)
 			return b.Sys, problems
 		}
 		if len(restated.rejected) == rejectedBefore {

@@ -5,20 +5,22 @@ import (
 	"slices"
 )
 
-// A Reading is a model as compiled with another plausible meaning of some statements. Unlike a Case, it changes no
-// value. But a verdict stands only if it is the same in all readings.
+// A Reading is another plausible meaning of the statements of one kind. Unlike a Case, it changes no value. But a verdict
+// stands only if it is the same in all readings.
 type Reading struct {
-	System    *System // it has the same targets; nil if the compiler cannot build it
-	Targets   []int   // the targets that it can change
-	OfPeriods bool    // it concerns only the measures over less than a week
+	// Compile returns the model in this reading, or nil if the compiler cannot build it. It has the same targets, and its
+	// own Readings add the further kinds. Only the first call takes time.
+	Compile func() *System
 
+	Targets   []int // the targets that it may change
+	OfPeriods bool  // it concerns only the measures over less than a week
+
+	Code   string // of the note or warning on those statements
 	Reason string // a clause that says what the model leaves open
 	Help   string // how to settle that
 
-	// These are set if the reading changes only one kind of statement.
-	Code    string // of the note or warning on those statements
-	At      []Pos  // for deploys, the first of them for each of Targets
-	Implied []int  // the indexes of the requirements that only System has
+	At      []Pos // for deploys and maintenance, the first such statement for each of Targets
+	Implied []Pos // the statements that are requirements only in this reading
 }
 
 // ReadingsOf returns the readings that can change the verdict on q.

@@ -94,6 +94,11 @@ func TestSLAAsTarget(t *testing.T) {
 	if v := verdicts[0]; v.Requirement.Pos.Line != 3 || !judge.NearlyEqual(v.Value.Value, 720.0/721) || !strings.Contains(v.Help, "`slo`") {
 		t.Errorf("got %+v with %+v", v, v.Value)
 	}
+	const withDeploys = `service api { deploys 5/w bad 2% detect 5m rollback 10m }
+		service front { needs api  hours mon-fri 08:00-18:00  sla 99.96% }`
+	if got := statusesOf(checkOf(t, withDeploys, CheckOptions{})); !slices.Equal(got, []model.Status{model.Undecided}) {
+		t.Errorf("got %v for an sla that is missed if all deploys fall in the hours", got)
+	}
 	a := analyzerOf(t, load.Stdin, text)
 	a.Targets = []string{"modest"}
 	if c, err := a.Check(t.Context(), CheckOptions{}); err != nil || len(c.Verdicts) != 1 {
@@ -107,6 +112,10 @@ func TestChanceInAllReadings(t *testing.T) {
 	const text = `param share = 2%% (1%% to 4%%)
 		service s { deploys 5/w %s bad share detect 5m rollback 10m  hours mon-fri 08:00-18:00 }
 		require s.downtime <= 90m/y`
+	roomy := strings.Replace(fmt.Sprintf(text, ""), "90m", "20h", 1)
+	if v := checkOf(t, roomy, CheckOptions{Sure: 0.99})[0]; v.Status != model.Pass {
+		t.Errorf("with room: got %s (%s)", v.Status, v.Reason)
+	}
 	for factor, want := range map[string]model.Status{"": model.Undecided, "* 1": model.Pass} {
 		if v := checkOf(t, fmt.Sprintf(text, factor), CheckOptions{Sure: 0.9})[0]; v.Status != want {
 			t.Errorf("with %q: got %s (%s), want %s", factor, v.Status, v.Reason, want)
@@ -132,6 +141,8 @@ func TestChangeInAllCases(t *testing.T) {
 		{"a faster check", design("", "2s", "30m"), gate.False},
 		{"a slightly longer repair", design("", "10s", "32m"), gate.False},
 		{"a much longer repair", design("", "10s", "50m"), gate.True},
+		{"a vendor instead", "component vendor { availability 99.9905% repair 1h }\nservice api { needs vendor }", gate.False},
+		{"a vendor that is better in one case", "component vendor { availability 99.983% repair 1h }\nservice api { needs vendor }", gate.Unknown},
 		{"a slower check with the missing time", design("repair 1h", "20s", "30m"), gate.False},
 	} {
 		comparison, _ := compareBriefly(t, before, c.after)
@@ -146,6 +157,57 @@ func TestChangeInAllCases(t *testing.T) {
 	const perOutage = 25.0 / 3
 	if low, high := 1.095*perOutage, 315*perOutage; change.Low < 0.9*low || change.Low > 1.1*low || change.High < 0.8*high || change.High > high {
 		t.Errorf("got a change of %+v seconds a year, want about %.0f to %.0f", change.Estimate, low, high)
+	}
+}
+
+// TestChangeInAllReadings changes deploys, each of which a week costs 4.7 min a year, or 15.6 min if all fall in the hours.
+func TestChangeInAllReadings(t *testing.T) {
+	design := func(rate string) string {
+		return "service api { deploys " + rate + " bad 2% detect 5m rollback 10m  hours mon-fri 08:00-18:00 }\nrequire api.downtime <= 45m/y"
+	}
+	rises := gate.Condition{Measure: model.Downtime, Direction: gate.Rises, MaxDowntime: 20 * 60}
+	breaks := gate.Condition{Text: gate.RequirementBreaks}
+	for _, c := range []struct {
+		before, after string
+		rises, breaks gate.Reason
+	}{
+		{"5/w", "6/w", gate.False, gate.False},
+		{"5/w", "7/w", gate.Unknown, gate.False},
+		{"5/w", "12/w", gate.True, gate.Unknown},
+		{"2/w", "3/w", gate.False, gate.Unknown},
+		{"5/w * 1", "7/w * 1", gate.False, gate.False},
+	} {
+		comparison, _ := compareBriefly(t, design(c.before), design(c.after))
+		for condition, want := range map[gate.Condition]gate.Reason{rises: c.rises, breaks: c.breaks} {
+			if f := condition.Check(&comparison.Changes, nil); f.Reason != want {
+				t.Errorf("%s to %s: got %+v, want the reason %d", c.before, c.after, f, want)
+			}
+		}
+	}
+}
+
+// TestChangeOfUnknownStarts changes an input on which no case of the spares depends.
+func TestChangeOfUnknownStarts(t *testing.T) {
+	const text = `component grid { availability 90%% repair 1h }
+		component a, b { fails to start 20%% }
+		common cause %s among a, b
+		service s { needs grid else a else b }`
+	comparison, _ := compareBriefly(t, fmt.Sprintf(text, "1%"), fmt.Sprintf(text, "90%"))
+	drops := gate.Condition{Measure: model.Availability, Direction: gate.Drops, MaxDowntime: 60}
+	if f := drops.Check(&comparison.Changes, nil); f.Reason != gate.Unknown {
+		t.Errorf("got %+v", f)
+	}
+}
+
+// TestSpareBehindMaintenance has a grid that is out for 24.7 h a year, in which 5 % of the starts fail.
+func TestSpareBehindMaintenance(t *testing.T) {
+	v := checkOf(t, `component grid { fails every 10y repair 3h  maintenance every 30d for 2h }
+		component diesel { fails to start 5% }
+		service generator { needs diesel }
+		service hall { needs grid else generator }
+		require hall.downtime <= 30m/y`, CheckOptions{})[0]
+	if v.Status != model.Undecided || v.Value.High < 1.2*3600 {
+		t.Errorf("got %s with %+v", v.Status, v.Value)
 	}
 }
 

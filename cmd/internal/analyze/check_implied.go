@@ -16,19 +16,23 @@ func (a *Analyzer) withImplied(ctx context.Context, verdicts []model.Verdict, op
 		if r.Implied == nil {
 			continue
 		}
-		implied := slices.DeleteFunc(answer.Requirements(r.System, a.Targets), func(q *model.Requirement) bool {
-			return !slices.ContainsFunc(r.Implied, func(i int) bool { return q == &r.System.Requirements[i] })
+		sys := answer.InReading(a.System, r)
+		implied := slices.DeleteFunc(answer.Requirements(sys, a.Targets), func(q *model.Requirement) bool {
+			startsThere := func(at model.Pos) bool {
+				return at.File == q.Pos.File && at.Line == q.Pos.Line && at.Column == q.Pos.Column
+			}
+			return !slices.ContainsFunc(r.Implied, startsThere)
 		})
 		how := answer.DecideOptions{Effort: answer.Limited, Confidence: opts.Confidence, Timeout: a.Timeout}
 		if opts.Quick {
 			how.Effort = answer.Quick
 		}
-		found, err := a.engines().Decide(ctx, r.System, implied, how)
+		found, err := a.engines().Decide(ctx, sys, implied, how)
 		if err != nil { // The model as it is written has the same error.
 			continue
 		}
 		for _, v := range found.Verdicts {
-			if judge.Settle(r.System, &v); v.Status != model.Pass {
+			if judge.Settle(sys, &v); v.Status != model.Pass {
 				verdicts = append(verdicts, model.Verdict{
 					Requirement: v.Requirement,
 					Status:      model.Undecided,

@@ -33,6 +33,7 @@ func (v *Version) withHoursOf(other *model.System) *Analyzer {
 		hours[t.Name] = t.Hours
 	}
 	sys := *v.System
+	sys.Readings = nil // They belong to its own hours.
 	sys.Targets = slices.Clone(sys.Targets)
 	for i := range sys.Targets {
 		if names := judge.Counterparts(sys.Targets[i].Name, other.Targets); names != nil {
@@ -53,5 +54,6 @@ func compareMeasures(ctx context.Context, before *Version, later *Analyzer, opts
 	}
 	c.addEffects(old, after)
 	c.addLives(ctx, old, after)
+	c.addReadings(ctx, old, after)
 	return &c.Changes
 }

@@ -44,10 +44,8 @@ func Settle(sys *model.System, v *model.Verdict) {
 	if casesDiffer {
 		doubts = append(doubts, disagreementOf(t))
 	}
-	for i, r := range sys.ReadingsOf(q) {
-		if isByValue && (i >= len(v.InReadings) || v.InReadings[i] != v.Status) {
-			doubts = append(doubts, Doubt{Reason: r.Reason + ", which could change the verdict", Help: r.Help, TooGood: true, TooBad: true})
-		}
+	if d := otherReading(sys, v); isByValue && d != nil {
+		doubts = append(doubts, *d)
 	}
 	for _, d := range doubts {
 		if d.TooGood && v.Status == model.Pass || d.TooBad && v.Status == model.Fail || d.TooGood && d.TooBad {

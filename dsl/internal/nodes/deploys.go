@@ -71,14 +71,27 @@ func (b *Builder) deployFactor(d *syntax.Deploys) float64 {
 	return cmp.Or(b.Timing.DeployFactors[b.Pos(d.Span)], 1)
 }
 
-// hasFactor reports whether a rate is written with a `*`. It has then been adjusted for the service hours, if need be.
-func hasFactor(rate syntax.Quantity) (found bool) {
+// hasFactor reports whether a rate is multiplied by a plain number, as in `5/w * 3.36`. It has then been adjusted for the
+// service hours, if need be. A param, as in `2/w * teams`, may mean something else.
+func (b *Builder) hasFactor(rate syntax.Quantity) (found bool) {
 	syntax.Replace(rate, func(n syntax.Node) syntax.Node {
-		product, ok := n.(*syntax.Binary)
-		found = found || ok && product.Op == "*"
+		if product, ok := n.(*syntax.Binary); ok && product.Op == "*" {
+			found = found || b.isPlainNumber(product.X) || b.isPlainNumber(product.Y)
+		}
 		return n
 	})
 	return found
+}
+
+// isPlainNumber reports whether q has neither a name nor a unit.
+func (b *Builder) isPlainNumber(q syntax.Quantity) bool {
+	hasName := false
+	syntax.Replace(q, func(n syntax.Node) syntax.Node {
+		_, isName := n.(*syntax.Name)
+		hasName = hasName || isName
+		return n
+	})
+	return !hasName && b.Eval(q).Dim == units.NumberDim
 }
 
 // deploysTitle returns what reports call the deploys d of a service: its title, with the label of d if there is one.
@@ -91,7 +104,7 @@ func deploysTitle(sym *symbols.Symbol, d *syntax.Deploys) string {
 
 // addRollout adds the nodes for the `drops` and the `downtime` of d, and returns them. bad is the result of addDeploys.
 func (b *Builder) addRollout(sym *symbols.Symbol, balanced []*balancedReplicas, d *syntax.Deploys, bad int) []int {
-	if !hasFactor(d.Rate) {
+	if !b.hasFactor(d.Rate) {
 		b.UntimedDeploys[sym.Node] = append(b.UntimedDeploys[sym.Node], b.Pos(d.Span))
 	}
 	nodes, dropped := b.deployDrops(sym, balanced, d)

@@ -28,12 +28,16 @@ func (b *Builder) ShareStartFailures(parts []int) bool {
 }
 
 // BoundStarts takes a shortcut for each spare whose trigger is unsure, or has changed in later passes. These can add
-// repairs, or make it fail only some requests. The spare never fails in the best case, and never starts in the worst.
+// repairs or maintenance, or make it fail only some requests. The spare never fails in the best case, and never starts in
+// the worst.
 func (b *Builder) BoundStarts() {
+	isWork := func(part int) bool { return b.Sys.Parts[part].Kind == model.PlannedWork && b.Sys.Parts[part].Modes != nil }
 	for _, leaf := range slices.Sorted(maps.Keys(b.spareTriggers)) {
 		t := b.spareTriggers[leaf]
 		failsPartly := func() bool { return t.hasGate && !b.Sys.HasSingleOutcome(t.idle) }
-		if !t.isUnsure && !failsPartly() && !(t.isOnce && b.hasFailure(t.idle, isRepaired)) {
+		// The standby that starts the spare takes no risk for a planned handover, but a gate plans nothing.
+		isMaintained := func() bool { return t.hasGate && slices.ContainsFunc(b.Sys.Around(t.idle), isWork) }
+		if !t.isUnsure && !failsPartly() && !isMaintained() && !(t.isOnce && b.hasFailure(t.idle, isRepaired)) {
 			continue
 		}
 		part := b.Sys.Nodes[leaf].Part

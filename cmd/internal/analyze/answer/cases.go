@@ -179,6 +179,14 @@ func (e Engines) decideCase(ctx context.Context, sys *model.System, k int, verdi
 	}
 }
 
+// InReading returns the system of r, a reading of sys, or nil if the compiler cannot build it.
+func InReading(sys *model.System, r model.Reading) *model.System {
+	if other := r.Compile(); other != nil {
+		return withMissionOf(sys, other)
+	}
+	return nil
+}
+
 // decideReading adds to InReadings the statuses in r, a reading of sys.
 func (e Engines) decideReading(ctx context.Context, sys *model.System, r model.Reading, verdicts []model.Verdict, opts DecideOptions) {
 	selected := selectVerdicts(verdicts, func(v *model.Verdict) bool {
@@ -188,11 +196,23 @@ func (e Engines) decideReading(ctx context.Context, sys *model.System, r model.R
 		return
 	}
 	opts.Known = nil
-	if r.System != nil {
-		r.System = withMissionOf(sys, r.System)
-		opts = e.withOwnResults(ctx, r.System, requirementsOf(selected), opts)
+	other := InReading(sys, r)
+	if other != nil {
+		same := SameTargets(sys, other)
+		var changed []*model.Verdict
+		for _, v := range selected {
+			if slices.Contains(same, sys.Targets[v.Requirement.Target].Name) {
+				v.InReadings = append(v.InReadings, v.Status)
+			} else {
+				changed = append(changed, v)
+			}
+		}
+		if selected = changed; selected == nil {
+			return
+		}
+		opts = e.withOwnResults(ctx, other, requirementsOf(selected), opts)
 	}
-	for i, found := range e.decideAgain(ctx, sys, r.System, selected, opts) {
+	for i, found := range e.decideAgain(ctx, sys, other, selected, opts) {
 		selected[i].InReadings = append(selected[i].InReadings, found.Status)
 	}
 }

@@ -9,43 +9,77 @@ import (
 	"nines/model"
 )
 
+// A variant is one version of a model in one of its cases, with some of its results.
+type variant struct {
+	sys     *model.System // nil if the compiler cannot build it
+	results []model.Result
+}
+
+// inCase returns v in its case with the index k, or v itself for model.None.
+func (v variant) inCase(k int) variant {
+	if k == model.None {
+		return v
+	}
+	other := variant{results: inCase(v.sys, k, v.results)}
+	if c := v.sys.Cases[k]; c.System != nil {
+		other.sys = systemOf(c, v.sys)
+	}
+	return other
+}
+
 // CompareCases compares each case of the results of sys with the same case of an earlier version, old. was has the results
 // of that version. The comparisons are listed by target.
 func (e Engines) CompareCases(
 	ctx context.Context, old *model.System, was []model.Result, sys *model.System, results []model.Result,
 ) map[string][]judge.CaseEffect {
 	all := map[string][]judge.CaseEffect{}
+	before, after := variant{sys: old, results: was}, variant{sys: sys, results: results}
 	for k, c := range sys.Cases {
-		partner := partnerOf(c, old.Cases)
-		var inPartner []model.Result
-		if partner != model.None {
-			inPartner = inCase(old, partner, was)
-		}
-		// The partner cannot change the other targets, so they keep their old results.
-		earlier := slices.Concat(inPartner, was)
-
-		var before, after []model.Result // those that are simulated in either version
-		for _, r := range inCase(sys, k, results) {
-			same := judge.ResultOf(earlier, r.Target.Name)
-			if judge.IsSimulated(same) || judge.IsSimulated(&r) {
-				before = append(before, *same)
-				after = append(after, r)
-				continue
-			}
-			all[r.Target.Name] = append(all[r.Target.Name], judge.CaseEffect{Before: *same, After: r, Paired: (*Effect)(nil).Change})
-		}
-		effects := make([]*Effect, len(after))
-		if oldSys := systemOfPartner(old, partner); after != nil && c.System != nil && oldSys != nil {
-			for i, effect := range e.NewBaseline(oldSys, before).Anchor(ctx, systemOf(c, sys), after) {
-				effects[i] = &effect
-				after[i] = effect.Result
-			}
-		}
-		for i, r := range after {
-			all[r.Target.Name] = append(all[r.Target.Name], judge.CaseEffect{Before: before[i], After: r, Paired: effects[i].Change})
+		partner := before.inCase(partnerOf(c, old.Cases))
+		partner.results = slices.Concat(partner.results, was) // It cannot change the other targets.
+		e.compareVariants(ctx, partner, after.inCase(k), all)
+	}
+	if statesRepairs(old, sys) { // The cases of the old version are then obsolete.
+		return all
+	}
+	after.results = slices.DeleteFunc(slices.Clone(results), func(r model.Result) bool { return r.Target.Assumes.Repairs })
+	for k, c := range old.Cases {
+		if c.Variant == "" && c.Repair > 0 {
+			e.compareVariants(ctx, before.inCase(k), after, all)
 		}
 	}
 	return all
+}
+
+// compareVariants adds to all the effect on each target for which both variants have a result.
+func (e Engines) compareVariants(ctx context.Context, before, after variant, all map[string][]judge.CaseEffect) {
+	var was, is []model.Result // those that need a paired simulation
+	for _, r := range after.results {
+		switch old := judge.ResultOf(before.results, r.Target.Name); {
+		case old == nil:
+		case (judge.IsSimulated(old) || judge.IsSimulated(&r)) && before.sys != nil && after.sys != nil:
+			was = append(was, *old)
+			is = append(is, r)
+		default:
+			all[r.Target.Name] = append(all[r.Target.Name], judge.CaseEffect{Before: *old, After: r, Paired: (*Effect)(nil).Change})
+		}
+	}
+	if is == nil {
+		return
+	}
+	for i, effect := range e.NewBaseline(before.sys, was).Anchor(ctx, after.sys, is) {
+		name := effect.Result.Target.Name
+		all[name] = append(all[name], judge.CaseEffect{Before: was[i], After: effect.Result, Paired: effect.Change})
+	}
+}
+
+// statesRepairs reports whether sys gives a repair time to a part for which its earlier version, old, assumed one.
+func statesRepairs(old, sys *model.System) bool {
+	wasAssumed := map[string]bool{}
+	for _, p := range old.Parts {
+		wasAssumed[p.Name] = p.AssumedRepair
+	}
+	return slices.ContainsFunc(sys.Parts, func(p model.Part) bool { return wasAssumed[p.Name] && !p.AssumedRepair && p.Modes != nil })
 }
 
 // partnerOf returns the index of the case of an earlier version that has the assumptions of c, or model.None for that
@@ -63,15 +97,4 @@ func partnerOf(c model.Case, earlier []model.Case) int {
 		}
 	}
 	return partner
-}
-
-// systemOfPartner returns the system for a result of partnerOf, or nil if the compiler could not build it.
-func systemOfPartner(old *model.System, partner int) *model.System {
-	switch {
-	case partner == model.None:
-		return old
-	case old.Cases[partner].System == nil:
-		return nil
-	}
-	return systemOf(old.Cases[partner], old)
 }

@@ -31,8 +31,8 @@ func (f *Finding) checkPair(changes *judge.Changes, p judge.Pair) {
 	watchesWorse := f.watchesDecrease() == f.Measure.MoreIsBetter()
 	endsDown := watchesWorse && f.Measure.AssumesRepair() && changes.After.EndsDown(name)
 	// If simulated lives are too rough to compare, the time to failure decides.
-	if found := f.compare(changes, p); found == Unknown {
-		f.addUnknown(name, "The condition is true in only some cases, because "+p.After.Assumes.Why.Note()+". "+p.After.Assumes.Help)
+	if found, help := f.compareInReadings(changes, p); found == Unknown {
+		f.addUnknown(name, help)
 	} else if found != Imprecise || !endsDown || !judge.NeedsLife(f.Measure) {
 		f.add(found, name)
 	}
@@ -76,6 +76,39 @@ func protectionsOnlyIn(v, other *judge.Version) (only []model.Protection) {
 		}
 	}
 	return only
+}
+
+// compareInReadings is compare, but the result is also Unknown if another reading of the model contradicts it. help then
+// says why.
+func (c Condition) compareInReadings(changes *judge.Changes, p judge.Pair) (_ Reason, help string) {
+	const because = "The condition is true in only some cases, because "
+	found := c.compare(changes, p)
+	switch {
+	case found == Unknown && p.After.HasCases():
+		return Unknown, because + p.After.Assumes.Why.Note() + ". " + p.After.Assumes.Help
+	case found == Unknown:
+		return Unknown, because + p.Before.Assumes.Why.Note() + " in the old version. Add it there, in a commit of its own."
+	case found == Imprecise || p.Untouched:
+		return found, ""
+	}
+	limit := judge.Limit(changes.After.System, p.After.Name, c.Measure)
+	for _, r := range changes.InReadings {
+		if !r.Open.Concerns(limit, changes.After.System.Mission) {
+			continue
+		}
+		reread := r.Changes()
+		same, exists := reread.PairLike(p)
+		if !exists {
+			return Imprecise, ""
+		}
+		switch other, help := c.compareInReadings(reread, same); {
+		case other == Unknown || other == Imprecise:
+			return other, help
+		case other != found:
+			return Unknown, because + r.Open.Reason + ". " + r.Open.Help
+		}
+	}
+	return found, ""
 }
 
 // compare says whether the measure of one service has changed by more than c allows: True, False or Imprecise. It is

@@ -394,7 +394,7 @@ func (b *builder) addOutages() {
 		return
 	}
 	if names := b.service.NoRepairTime; len(names) > 0 {
-		if count.Value >= smallestRate {
+		if count.Bounds().Low >= smallestRate {
 			b.addLine("Outages", "at least "+b.show(b.service, count)+" per year", "(not counting "+model.JoinNames(names)+")")
 		}
 		return

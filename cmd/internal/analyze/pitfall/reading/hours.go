@@ -33,18 +33,10 @@ func (f *finder) crewHours() {
 
 // deploysAfterHours describes the compiler's reading of deploys that mostly fall outside the service hours.
 func (f *finder) deploysAfterHours() {
-	for _, open := range f.sys.Readings {
-		if open.Code != dsl.UntimedDeploys || open.System == nil {
-			continue
-		}
-		for i, at := range open.At {
-			if t := f.sys.Targets[open.Targets[i]]; t.Over == 0 && t.Hours.Share() <= 1/differsMuch.Factor {
-				f.addCompiled(open, at).
-					means("Deploys happen around the clock, so only %.0f %% of them fall in the `hours` of `%s`.", 100*t.Hours.Share(), t.Name).
-					otherwise("If you deploy only in those hours").
-					help("%s", open.Help)
-			}
-		}
+	isShort := func(t model.Target) bool { return t.Over == 0 && t.Hours.Share() <= 1/differsMuch.Factor }
+	for r, t := range f.compiled(dsl.UntimedDeploys, isShort) {
+		r.means("Deploys happen around the clock, so only %.0f %% of them fall in the `hours` of `%s`.", 100*t.Hours.Share(), t.Name).
+			otherwise("If you deploy only in those hours")
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/words/quantity"
+	"nines/dsl"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -112,21 +113,27 @@ func (f *finder) busyHours(m *model.Maintenance) *model.Hours {
 	return nil
 }
 
-// untimedMaintenance finds a maintenance that misses the busy hours only because it has no start time.
+// untimedMaintenance finds a maintenance that misses the busy hours only because it has no start time. The compiler has that
+// reading for the service hours.
 func (f *finder) untimedMaintenance() {
+	for r, t := range f.compiled(dsl.UntimedMaintenance, func(model.Target) bool { return true }) {
+		r.means("This maintenance has no start time, so it starts at midnight, and misses the `hours` of `%s`.", t.Name).
+			otherwise("If all such maintenance starts when those hours begin")
+	}
 	for _, s := range everywhere[*syntax.Maintenance](f) {
 		m := f.scheduleOf(s)
 		if m == nil || s.On != nil || s.From != nil || syntax.Weekday(syntax.Written(s.Every)) >= 0 {
 			continue
 		}
 		hours := f.busyHours(m)
-		if hours == nil || !m.Misses(hours) {
+		isOfService := func(t model.Target) bool { return t.Hours == hours }
+		if hours == nil || slices.ContainsFunc(f.sys.Targets, isOfService) || !m.Misses(hours) {
 			continue
 		}
-		minutes := int(math.Mod(hours.Next(0), day)) / 60
+		minutes := int(math.Mod(hours.Begin(), day)) / 60
 		opening := fmt.Sprintf("%02d:%02d", minutes/60, minutes%60)
 		f.add(s, f.extend(s, opening)).
-			means("This maintenance has no start time, so it starts at midnight, outside the service hours or peak hours.").
+			means("This maintenance has no start time, so it starts at midnight, outside the peak hours.").
 			otherwise("If it starts when those hours begin").
 			help("Add the time of day at which it starts, such as %s, before `for`.", opening)
 	}

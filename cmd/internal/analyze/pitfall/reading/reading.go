@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 	"sync"
 
@@ -34,7 +35,9 @@ type Reading struct {
 	// Copied is set if the reading shares a dependency among copies. One statement can have several such readings.
 	Copied *CopiedDependency
 
-	Compiled *model.System // set in place of edits if the compiler has built the reading, so that verdicts allow for it
+	// These are set in place of edits if the compiler has the reading, so that verdicts allow for it.
+	Compile  func() *model.System
+	Services []string // the targets that it holds for
 
 	edits []model.Edit
 	turn  int // the number of earlier readings of the same pattern
@@ -148,10 +151,11 @@ func Find(ctx context.Context, m *compiled.Model) []Reading {
 				if slices.ContainsFunc(r.edits, inUsedFile) {
 					openFiles()
 				}
-				sys := r.Compiled
-				if sys == nil {
-					sys = text.Load(r.edits)
+				load := r.Compile
+				if load == nil {
+					load = func() *model.System { return text.Load(r.edits) }
 				}
+				sys := load()
 				if sys != nil {
 					sys = new(*sys)
 					sys.Mission = m.System.Mission
@@ -159,9 +163,7 @@ func Find(ctx context.Context, m *compiled.Model) []Reading {
 				}
 				return sys
 			})
-			isSame := func(other Reading) bool {
-				return slices.Equal(other.edits, r.edits) && other.Note.Second == r.Note.Second
-			}
+			isSame := func(other Reading) bool { return r.edits != nil && slices.Equal(other.edits, r.edits) }
 			if !m.Source.Ignores(r.Note) && !slices.ContainsFunc(all, isSame) {
 				all = append(all, *r)
 			}
@@ -179,12 +181,30 @@ func (f *finder) add(n syntax.Node, edits ...model.Edit) *Reading {
 	return r
 }
 
-// addCompiled is add for a reading that the compiler has built.
-func (f *finder) addCompiled(open model.Reading, at model.Pos) *Reading {
-	r := &Reading{Compiled: open.System}
-	r.Note = model.Diagnostic{Severity: model.Note, Code: f.code, Pos: at, Second: at, Label: "change it here"}
-	f.found = append(f.found, r)
-	return r
+// compiled adds a reading for each statement at which the compiler has one with the given code. It yields each with the
+// first target that it concerns.
+func (f *finder) compiled(code string, concerns func(model.Target) bool) iter.Seq2[*Reading, model.Target] {
+	return func(yield func(*Reading, model.Target) bool) {
+		for _, open := range f.sys.Readings {
+			byPlace := map[model.Pos]*Reading{}
+			for i, at := range open.At {
+				t := f.sys.Targets[open.Targets[i]]
+				if open.Code != code || !concerns(t) {
+					continue
+				}
+				if r := byPlace[at]; r != nil {
+					r.Services = append(r.Services, t.Name)
+					continue
+				}
+				r := &Reading{Compile: open.Compile, Services: []string{t.Name}}
+				r.Note = model.Diagnostic{Severity: model.Note, Code: f.code, Pos: at, Second: at, Label: "change it here", Help: open.Help}
+				byPlace[at] = r
+				if f.found = append(f.found, r); !yield(r, t) {
+					return
+				}
+			}
+		}
+	}
 }
 
 func (r *Reading) means(format string, args ...any) *Reading {

@@ -316,8 +316,8 @@ func (c *resultChange) setDowntime(effect judge.Effect) {
 	switch {
 	case paired == nil && !change.Precise:
 		return
-	case change.Trend.Moved():
-		c.How = howChanged
+	case change.Trend.Moved(), paired != nil && !change.Precise && change.Low*change.High == 0 && change.Value != 0:
+		c.How = howChanged // In the second form, it changes in some cases and stays the same in others.
 	case paired != nil && change.Low < change.High:
 		if c.How == howUnchanged {
 			c.How = howUnknown

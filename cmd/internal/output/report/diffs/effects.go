@@ -372,8 +372,9 @@ func (c *resultChange) changeSize(m model.Measure, change float64) model.Value {
 	size.Bounded = true
 	size.Simplified = report.HasUnknownError(was) || report.HasUnknownError(is)
 	switch {
-	case is.SpansCases():
-		size.Note = is.Note
+	case was.SpansCases() || is.SpansCases():
+		size.Note = cmp.Or(is.Note, was.Note)
+		size.Bounded = is.SpansCases() || low < high // Otherwise it holds for the old version's usual case alone.
 	case c.Interval != nil && m == model.Downtime && !size.Simplified && max(was.Confidence, is.Confidence) > 0:
 		size.Method = model.Simulated
 		size.Confidence = max(was.Confidence, is.Confidence)
