@@ -68,6 +68,18 @@ func TestOpenReadings(t *testing.T) {
 	}
 }
 
+// TestReadingsOfOtherServices checks that a verdict is compared with its own reading, and not with that of a neighbor.
+func TestReadingsOfOtherServices(t *testing.T) {
+	got := statusesOf(checkOf(t, `deploys 5/w bad 2% detect 5m rollback 10m
+		service day { never fails  hours 01:00-23:00 }
+		service night { never fails  hours 20:00-06:00 }
+		require day.downtime <= 2h/y
+		require night.downtime <= 45m/y`, CheckOptions{}))
+	if want := []model.Status{model.Pass, model.Undecided}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
 // TestOpenPeriod has a trading day, which is free of outages with about exp(-9/720) = 98.8 %, or 99.7 % from midnight.
 func TestOpenPeriod(t *testing.T) {
 	got := statusesOf(checkOf(t, `component server { fails every 30d repair 1h }

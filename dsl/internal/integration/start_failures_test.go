@@ -81,11 +81,22 @@ func TestAttemptAtEachFailover(t *testing.T) {
 		"system s = 2 of (grid, tank, a, b)":                                     0.01,
 		"pool g { a x 2 }  system s = grid else g":                               0.01,
 		"service x { needs a }  service y { needs b }  standby s { grid, x, y }": 0.01,
+		"service s { needs x, grid else a else b }  service x { needs s }":       0.01,
 	} {
 		got := solveStarts(t, parts+text, model.Unavailability, model.MTTF)
 		if want := []float64{p / 100, (100/p - 1) * 3600}; !areClose(got, want) {
 			t.Errorf("%s: got %g, want %g", text, got, want)
 		}
+	}
+}
+
+// TestRunningChoiceStaysWhole checks that the primaries in a choice do not become spares of each other.
+func TestRunningChoiceStaysWhole(t *testing.T) {
+	got := solveStarts(t, `component grid, solar { fails every 99h while running repair 1h }
+		component a { fails to start 10% }
+		system s = (grid or solar) else a`, model.Unavailability)
+	if want := []float64{0.01 * 0.01 * 0.1}; !areClose(got, want) {
+		t.Errorf("got %g, want %g", got, want)
 	}
 }
 
