@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 	"testing"
+
+	"nines/model"
 )
 
 // helpful returns the steps that take p closer to the first requirement, the best first.
@@ -80,6 +82,19 @@ func TestVerdictsOfARanking(t *testing.T) {
 	}
 }
 
+func TestBoundsOutliveReplacedStep(t *testing.T) {
+	opts := optionsForModel(t, plain, rule{text: limit, excess: func(d design) float64 { return 400/d.a + 200/d.b }})
+	for later, isBounded := range map[string]bool{"a x 4": true, "one more: a x 3, b x 3": true, "b x 3": false} {
+		s := start(t, opts)
+		futile := s.steps(t, "c x 3")
+		s.helpful(s.steps(t, "a x 3"), futile)
+		r := s.rank(s.steps(t, later), s.Wanted[0])
+		if gain := r.mostGain(futile[0]); (gain == 0) != isBounded || r.isRated(futile[0]) {
+			t.Errorf("%s: got the bound %g; rated: %v", later, gain, r.isRated(futile[0]))
+		}
+	}
+}
+
 // TestClimbFindsSynergy has a replica of c that helps only after one of a.
 func TestClimbFindsSynergy(t *testing.T) {
 	s := start(t, optionsForModel(t, plain, rule{text: limit, excess: func(d design) float64 { return 0.9/d.a + 2/min(d.a, d.c) }}))
@@ -97,6 +112,7 @@ func TestGroups(t *testing.T) {
 	for name, c := range map[string]struct {
 		offered                string
 		isSlow, isOtherMeasure bool
+		isEstimated            bool
 		triedOn                []string // the plans on which all steps have been tried together
 		want                   int
 	}{
@@ -107,14 +123,19 @@ func TestGroups(t *testing.T) {
 		"replicas":                  {offered: replicas, want: 1},
 		"replicas of a slow model":  {offered: replicas + ", a repair 4h", isSlow: true, want: 4},
 		"other steps":               {offered: settings, isSlow: true, want: 1},
-		"other steps again":         {offered: settings, triedOn: []string{"b x 4"}, want: 4},
-		"but only for the downtime": {offered: settings, triedOn: []string{"b x 4"}, isOtherMeasure: true, want: 1},
+		"other steps again":         {offered: settings, triedOn: []string{"b x 4"}, isSlow: true, want: 4},
+		"but not in a quick model":  {offered: settings, triedOn: []string{"b x 4"}, want: 1},
+		"an estimated downtime":     {offered: replicas, isEstimated: true, want: 4},
+		"another estimated measure": {offered: replicas, isEstimated: true, isOtherMeasure: true, want: 1},
 	} {
 		r := rule{excess: always(2).excess, simulated: c.isSlow}
 		s := start(t, withRules(opts, r, r))
 		q := s.Wanted[0]
 		if c.isOtherMeasure {
 			q = s.Wanted[1]
+		}
+		if c.isEstimated {
+			s.trial(nil, q).Value.Method = model.Approximate
 		}
 		steps := s.steps(t, c.offered)
 		for _, base := range c.triedOn {
