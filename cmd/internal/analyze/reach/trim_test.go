@@ -2,6 +2,8 @@ package reach
 
 import (
 	"fmt"
+	"math"
+	"slices"
 	"strings"
 	"testing"
 
@@ -93,6 +95,30 @@ func TestPreferActions(t *testing.T) {
 		s.goals = s.Wanted
 		s.offer(t, c.offered)
 		expectSteps(t, name, s.preferActions(s.steps(t, c.from)), c.want)
+	}
+}
+
+// TestManyWishesStay has a wish that a replica could replace or a second dial could share, beside other wishes.
+func TestManyWishesStay(t *testing.T) {
+	many := plain
+	for i := range fewCandidates {
+		many += fmt.Sprintf("component other%d { fails every 90d repair 8h }\n", i)
+	}
+	excess := func(d design) float64 { return math.Pow(4, 2-d.a) * d.repairA * d.repairB / 16 }
+	opts := optionsForModel(t, many, rule{text: limit, excess: excess})
+	for wishes, stays := range map[int]bool{fewCandidates: false, fewCandidates + 1: true} {
+		s := start(t, opts)
+		s.goals = s.Wanted
+		s.offer(t, "a x 3, b repair 1h")
+		p := s.steps(t, "a repair 2h")
+		for i := range wishes - 1 {
+			p = p.with(s.dialNamed(t, fmt.Sprintf("other%d repair 4h", i)))
+		}
+		for _, got := range []plan{s.preferActions(p), s.shareEffort(p)} {
+			if slices.Equal(got, p) != stays {
+				t.Errorf("%d wishes: got %q", wishes, namesOf(got))
+			}
+		}
 	}
 }
 
