@@ -162,6 +162,33 @@ func TestSearchGoesOnAfterCheck(t *testing.T) {
 	}
 }
 
+// TestSecondSearchLosesNothing has short histories that pass the first requirement too soon. The search without them
+// is interrupted, or finds no step for the second.
+func TestSecondSearchLosesNothing(t *testing.T) {
+	r := simulated(rule{text: downtimeLimit, excess: repairWithin(0.1).excess})
+	other := rule{text: otherLimit, excess: func(d design) float64 { return 3 / d.b }}
+	for _, isInterrupted := range []bool{false, true} {
+		ctx, interrupt := context.WithCancel(t.Context())
+		opts := withVerdicts(t, optionsForModel(t, plain, r, other))
+		isSecond := false
+		opts.invented = func(sys *model.System, q *model.Requirement, how answer.DecideOptions) model.Verdict {
+			isSecond = isSecond || how.ValueOnly && !how.RoughValues
+			if !isSecond {
+				return decideBy([]rule{simulated(repairWithin(4)), other})(sys, q)
+			}
+			if isInterrupted {
+				interrupt()
+			}
+			return decideBy([]rule{r, always(9)})(sys, q)
+		}
+		found, err := Find(ctx, opts)
+		interrupt()
+		if err != nil || !isSecond || found.IsUnconfirmed || found.After[1].Status != model.Pass || found.IsStopped != isInterrupted {
+			t.Errorf("interrupted: %v: got %+v and %v", isInterrupted, found, err)
+		}
+	}
+}
+
 // TestCheckRefutesEverySearch has simulations that are all too good, so the plan must not count as found.
 func TestCheckRefutesEverySearch(t *testing.T) {
 	opts := optionsForModel(t, plain, simulated(rule{text: downtimeLimit, excess: repairWithin(4).excess}))
