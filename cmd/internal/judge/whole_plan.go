@@ -81,7 +81,9 @@ func LikenessOf(fix model.Improvement) (_ Likeness, ok bool) {
 	}
 	isSingle := fix.Subject.Name != "" && fix.Names == nil && fix.Subjects == nil
 	if m := fix.Move; m != nil {
-		like.what = m.What
+		if fix.Change != model.OneMore && fix.Change != model.TwoMore { // For replicas, What names their component.
+			like.what = m.What
+		}
 		like.mode = m.Mode
 		like.from = m.FromWords
 		like.to = m.ToWords

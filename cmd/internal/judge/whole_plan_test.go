@@ -44,3 +44,15 @@ func TestLikeness(t *testing.T) {
 		}
 	}
 }
+
+func TestLikenessOfMoves(t *testing.T) {
+	db := &model.Move{What: "number of db replicas in", Owners: []string{"shop"}}
+	vm := &model.Move{What: "number of vm replicas in", Owners: []string{"pay"}}
+	for change, isAlike := range map[model.Change]bool{model.OneMore: true, model.TwoMore: true, model.Moved: false} {
+		a, _ := LikenessOf(model.Improvement{Change: change, Move: db})
+		b, ok := LikenessOf(model.Improvement{Change: change, Move: vm})
+		if (ok && a == b) != isAlike {
+			t.Errorf("%s: got %+v and %+v", change, a, b)
+		}
+	}
+}

@@ -507,9 +507,18 @@ func (v TargetView) simulatedNines(fix model.Improvement) model.Value {
 func ActionOfAlike(sys *model.System, alike []model.Improvement) string {
 	names := summary.NamesIn(sys)
 	text := safe.Text(names.ShownFix(alike[0]).String())
+	movesOtherNumber := func(fix model.Improvement) bool {
+		return fix.Move != nil && alike[0].Move != nil && fix.Move.What != alike[0].Move.What
+	}
+	needsNouns := slices.ContainsFunc(alike, movesOtherNumber) // A service's name does not say which of its replicas are meant.
 	var others []string
 	for _, fix := range alike[1:] {
-		others = append(others, safe.Text(names.ShownFix(fix).Name()))
+		shown := names.ShownFix(fix)
+		name := shown.Name()
+		if needsNouns && shown.Move != nil {
+			name = shown.Move.Noun()
+		}
+		others = append(others, safe.Text(name))
 	}
 	if len(others) > 0 {
 		text += " (same for " + lists.Join(others, maxSameChange) + ")"

@@ -52,6 +52,25 @@ func TestLongPlanSharesRows(t *testing.T) {
 	}
 }
 
+// TestSharedRowNamesOtherReplicas has services that run the same component, or each their own.
+func TestSharedRowNamesOtherReplicas(t *testing.T) {
+	for components, want := range map[int]string{
+		1:           "(same for s1, s2, 10 more)",
+		maxRows + 1: "(same for the number of db1 replicas in s1, the number of db2 replicas in s2, 10 more)",
+	} {
+		var changes []judge.PlannedChange
+		for i := range maxRows + 1 {
+			service := fmt.Sprint("s", i)
+			move := model.Move{What: fmt.Sprintf("number of db%d replicas in", i%components), Owners: []string{service}}
+			fix := model.Improvement{Change: model.OneMore, Subject: model.Event{Name: service}, Move: &move}
+			changes = append(changes, judge.PlannedChange{Step: model.Step{Improvement: fix}})
+		}
+		if rows := unreached().stepTable(changes, false /* priced */).Rows; len(rows) != 1 || !strings.HasSuffix(rows[0][0], want) {
+			t.Errorf("with %d components: got %q", components, rows)
+		}
+	}
+}
+
 func TestStepPrice(t *testing.T) {
 	unpriced := func(kind model.Change) model.Step {
 		return model.Step{Improvement: model.Improvement{Change: kind}, Cost: math.NaN()}
