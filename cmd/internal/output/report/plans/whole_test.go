@@ -28,3 +28,16 @@ func TestStoppedSearchRulesOutNoPlan(t *testing.T) {
 		}
 	}
 }
+
+func TestStoppedSearchAdvisesGoingOn(t *testing.T) {
+	for _, changes := range [][]judge.PlannedChange{nil, {{}}} {
+		for _, isStopped := range []bool{false, true} {
+			r := unreached()
+			r.Whole = &judge.WholePlan{System: r.System, Status: model.Fail, Changes: changes, IsStopped: isStopped}
+			next := r.nextAfterWhole().Footnotes[0]
+			if strings.Contains(next, "run the command again") != isStopped || strings.Contains(next, "relax") == isStopped {
+				t.Errorf("stopped: %v, with %d changes: got %q", isStopped, len(changes), next)
+			}
+		}
+	}
+}
