@@ -31,7 +31,9 @@ func (b *Builder) ShareStartFailures(parts []int) bool {
 // repairs or maintenance, or make it fail only some requests. The spare never fails in the best case, and never starts in
 // the worst.
 func (b *Builder) BoundStarts() {
-	isWork := func(part int) bool { return b.Sys.Parts[part].Kind == model.PlannedWork && b.Sys.Parts[part].Modes != nil }
+	isWork := func(part int) bool {
+		return b.Sys.Parts[part].Kind == model.PlannedWork && b.Sys.Parts[part].Modes != nil
+	}
 	for _, leaf := range slices.Sorted(maps.Keys(b.spareTriggers)) {
 		t := b.spareTriggers[leaf]
 		failsPartly := func() bool { return t.hasGate && !b.Sys.HasSingleOutcome(t.idle) }
