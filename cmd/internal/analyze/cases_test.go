@@ -198,6 +198,34 @@ func TestChangeInAllReadings(t *testing.T) {
 	}
 }
 
+// TestChangeBesideOtherEdits checks that an edit elsewhere neither hides a doubt nor causes one.
+func TestChangeBesideOtherEdits(t *testing.T) {
+	service := func(name, rate, hours string) string {
+		return "service " + name + " { deploys " + rate + " bad 2% detect 5m rollback 10m  hours mon-fri " + hours + " }\n"
+	}
+	pool := func(name, repair string) string {
+		return fmt.Sprintf("domain %[1]s-zone[3] { availability 99.9%% %[2]s }\ncomponent %[1]s-pod { fails every 1000y repair 1h }\n"+
+			"service %[1]s { runs %[1]s-pod x 3 in %[1]s-zone health check every 10s fall 3 }\n", name, repair)
+	}
+	rises := gate.Condition{Measure: model.Downtime, Direction: gate.Rises, MaxDowntime: 20 * 60}
+	for _, c := range []struct {
+		name, before, after string
+		want                gate.Reason
+	}{
+		{"more deploys and longer hours", service("x", "5/w", "08:00-18:00"), service("x", "7/w", "08:00-18:30"), gate.Unknown},
+		{"shorter hours", service("x", "5/w", "08:00-18:00"), service("x", "5/w", "08:00-13:00"), gate.False},
+		{"a neighbor gets the same hours", service("x", "1/y", "09:00-17:00") + service("y", "5/w", "08:00-18:00"),
+			service("x", "1/y", "08:00-18:00") + service("y", "4/w", "08:00-18:00"), gate.False},
+		{"a neighbor gets its repair time", pool("x", "") + pool("y", ""),
+			"service x { availability 99.994% repair 1h }\n" + pool("y", "repair 1h"), gate.Unknown},
+	} {
+		comparison, _ := compareBriefly(t, c.before, c.after)
+		if f := rises.Check(&comparison.Changes, nil); f.Reason != c.want {
+			t.Errorf("%s: got %+v, want the reason %d", c.name, f, c.want)
+		}
+	}
+}
+
 // TestChangeOfUnknownStarts changes an input on which no case of the spares depends.
 func TestChangeOfUnknownStarts(t *testing.T) {
 	const text = `component grid { availability 90%% repair 1h }

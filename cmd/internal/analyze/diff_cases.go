@@ -7,6 +7,7 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
 
@@ -29,38 +30,42 @@ func (v *Version) compareCases(ctx context.Context, before *Version) {
 // addReadings sets c.InReadings.
 func (c *VersionComparison) addReadings(ctx context.Context, before, after *Version) {
 	for _, r := range after.System.Readings {
-		changes := func() *judge.Changes {
-			old := before
-			if same := sameReading(r, after.System, before.System); same != nil {
-				a := before.inReading(*same)
-				if a == nil {
-					return nil
-				}
-				var err error
-				if old, err = a.EvaluateVersion(ctx, before.options, nil); err != nil || old.Decision.Invalid != nil {
-					return nil
-				}
-			}
-			if a := after.inReading(r); a != nil {
-				return compareMeasures(ctx, old, a, after.options)
-			}
-			return nil
+		// The old version may have its targets in several readings of this kind, if their hours differed.
+		partnerOf := func(target int) int {
+			isSame := func(old int) bool { return before.System.Targets[old].Name == after.System.Targets[target].Name }
+			return slices.IndexFunc(before.System.Readings, func(old model.Reading) bool {
+				return old.Reason == r.Reason && slices.ContainsFunc(old.Targets, isSame)
+			})
 		}
-		c.InReadings = append(c.InReadings, judge.Reading{Open: r, Changes: sync.OnceValue(changes)})
+		for _, targets := range lists.Group(r.Targets, partnerOf) {
+			own, partner := r, partnerOf(targets[0])
+			own.Targets = targets
+			changes := func() *judge.Changes { return compareInReading(ctx, before, partner, after, own) }
+			c.InReadings = append(c.InReadings, judge.Reading{Open: own, Changes: sync.OnceValue(changes)})
+		}
 	}
 }
 
-// sameReading returns the reading of old that corresponds to r, a reading of sys, or nil.
-func sameReading(r model.Reading, sys, old *model.System) *model.Reading {
-	isShared := func(t int) bool {
-		return slices.ContainsFunc(r.Targets, func(own int) bool { return sys.Targets[own].Name == old.Targets[t].Name })
+// compareInReading compares the measures of after in its reading r with those of before in the reading with the index partner,
+// or as it is if that is -1. It returns nil if that fails.
+func compareInReading(ctx context.Context, before *Version, partner int, after *Version, r model.Reading) *judge.Changes {
+	opts := after.options
+	opts.longRun = !slices.ContainsFunc(opts.Watched, func(m model.Measure) bool { return judge.CanonicalMeasure(m) != model.Unavailability })
+	later := after.inReading(r)
+	if later == nil {
+		return nil
 	}
-	for _, other := range old.Readings {
-		if other.Reason == r.Reason && slices.ContainsFunc(other.Targets, isShared) {
-			return &other
+	if partner >= 0 {
+		earlier := before.inReading(before.System.Readings[partner])
+		if earlier == nil {
+			return nil
+		}
+		var err error
+		if before, err = earlier.EvaluateVersion(ctx, opts, nil); err != nil || before.Decision.Invalid != nil {
+			return nil
 		}
 	}
-	return nil
+	return compareMeasures(ctx, before, later, opts)
 }
 
 // inReading returns an Analyzer of the measures of v in another reading, or nil if that cannot be compiled.

@@ -7,6 +7,7 @@ import (
 
 	"nines/cmd/internal/judge"
 	"nines/model"
+	"nines/model/derive"
 )
 
 // A variant is one version of a model in one of its cases, with some of its results.
@@ -39,10 +40,10 @@ func (e Engines) CompareCases(
 		partner.results = slices.Concat(partner.results, was) // It cannot change the other targets.
 		e.compareVariants(ctx, partner, after.inCase(k), all)
 	}
-	if statesRepairs(old, sys) { // The cases of the old version are then obsolete.
-		return all
-	}
-	after.results = slices.DeleteFunc(slices.Clone(results), func(r model.Result) bool { return r.Target.Assumes.Repairs })
+	// The cases that only the old version has still matter, unless the new one states the missing time.
+	after.results = slices.DeleteFunc(slices.Clone(results), func(r model.Result) bool {
+		return r.Target.Assumes.Repairs || statesRepair(old, sys, r.Target)
+	})
 	for k, c := range old.Cases {
 		if c.Variant == "" && c.Repair > 0 {
 			e.compareVariants(ctx, before.inCase(k), after, all)
@@ -73,13 +74,15 @@ func (e Engines) compareVariants(ctx context.Context, before, after variant, all
 	}
 }
 
-// statesRepairs reports whether sys gives a repair time to a part for which its earlier version, old, assumed one.
-func statesRepairs(old, sys *model.System) bool {
+// statesRepair reports whether sys gives a repair time to a part of t for which its earlier version, old, assumed one.
+func statesRepair(old, sys *model.System, t model.Target) bool {
 	wasAssumed := map[string]bool{}
 	for _, p := range old.Parts {
 		wasAssumed[p.Name] = p.AssumedRepair
 	}
-	return slices.ContainsFunc(sys.Parts, func(p model.Part) bool { return wasAssumed[p.Name] && !p.AssumedRepair && p.Modes != nil })
+	return slices.ContainsFunc(derive.RelevantParts(sys, []model.Target{t}), func(part int) bool {
+		return wasAssumed[sys.Parts[part].Name] && sys.Parts[part].Modes != nil
+	})
 }
 
 // partnerOf returns the index of the case of an earlier version that has the assumptions of c, or model.None for that

@@ -117,7 +117,7 @@ func (f *finder) busyHours(m *model.Maintenance) *model.Hours {
 // reading for the service hours.
 func (f *finder) untimedMaintenance() {
 	for r, t := range f.compiled(dsl.UntimedMaintenance, func(model.Target) bool { return true }) {
-		r.means("This maintenance has no start time, so it starts at midnight, and misses the `hours` of `%s`.", t.Name).
+		r.means("This maintenance has no start time, so it starts at midnight, and fewer of its rounds fall in the `hours` of `%s`.", t.Name).
 			otherwise("If all such maintenance starts when those hours begin")
 	}
 	for _, s := range everywhere[*syntax.Maintenance](f) {
