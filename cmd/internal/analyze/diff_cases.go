@@ -50,7 +50,8 @@ func (c *VersionComparison) addReadings(ctx context.Context, before, after *Vers
 // or as it is if that is -1. It returns nil if that fails.
 func compareInReading(ctx context.Context, before *Version, partner int, after *Version, r model.Reading) *judge.Changes {
 	opts := after.options
-	opts.longRun = !slices.ContainsFunc(opts.Watched, func(m model.Measure) bool { return judge.CanonicalMeasure(m) != model.Unavailability })
+	needsMore := func(m model.Measure) bool { return m != "" && judge.CanonicalMeasure(m) != model.Unavailability }
+	opts.longRun = !slices.ContainsFunc(opts.Watched, needsMore)
 	later := after.inReading(r)
 	if later == nil {
 		return nil

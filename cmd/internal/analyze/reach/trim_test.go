@@ -175,3 +175,14 @@ func TestShareEffort(t *testing.T) {
 		expectSteps(t, name, s.shareEffort(s.steps(t, c.from)), c.want)
 	}
 }
+
+// TestPartnerBreaksNothing has one dial that could share the effort, but another requirement needs it as it is.
+func TestPartnerBreaksNothing(t *testing.T) {
+	product := rule{text: limit, excess: func(d design) float64 { return d.repairA * d.repairB / 16 }}
+	noFaster := rule{text: otherLimit, excess: func(d design) float64 { return 8 / d.repairB }}
+	s := start(t, optionsForModel(t, plain, product, noFaster))
+	s.goals = s.Wanted[:1]
+	s.guards = s.Wanted[1:]
+	s.offer(t, "a repair 1h, b repair 1h")
+	expectSteps(t, "the plan", s.shareEffort(s.steps(t, "a repair 2h")), "a repair 2h")
+}
