@@ -11,9 +11,9 @@ import (
 
 // This file builds the best and the worst case of the spares whose attempts to start the engines cannot calculate.
 
-// ShareStartFailures reports whether a common cause among parts can only mean failures to start at a failover. The engines
-// draw each attempt independently, so BoundStarts then takes a shortcut for the parts.
-func (b *Builder) ShareStartFailures(parts []int) bool {
+// ShareStartFailures reports whether the common cause at a position can only mean that parts fail to start together. The
+// engines draw each attempt independently, so BoundStarts then takes a shortcut for the parts.
+func (b *Builder) ShareStartFailures(parts []int, cause model.Pos) bool {
 	isSpare := func(part int) bool { return b.Sys.Parts[part].Start() != model.None }
 	hasRate := func(part int) bool { return slices.ContainsFunc(b.Sys.Parts[part].Modes, failsInTime) }
 	if !slices.ContainsFunc(parts, isSpare) || slices.ContainsFunc(parts, hasRate) {
@@ -21,7 +21,7 @@ func (b *Builder) ShareStartFailures(parts []int) bool {
 	}
 	for node, n := range b.Sys.Nodes {
 		if n.Kind == model.Leaf && slices.Contains(parts, n.Part) {
-			b.spareTriggers[node] = trigger{isUnsure: true, sharesCause: true}
+			b.spareTriggers[node] = trigger{isUnsure: true, sharedCause: cause}
 		}
 	}
 	return true
@@ -45,10 +45,12 @@ func (b *Builder) BoundStarts() {
 		part := b.Sys.Nodes[leaf].Part
 		p := b.Sys.Parts[part]
 		help := fmt.Sprintf("List it directly in the standby that starts it, as in `standby NAME { PRIMARY, %s }`.", p.Template)
-		if t.sharesCause {
+		at := p.Pos
+		if t.sharedCause != (model.Pos{}) {
+			at = t.sharedCause
 			help = "For an event that stops all spares, declare a component that they all need, instead of a `common cause`."
 		}
-		b.ReportAt("N314", p.Pos, "nines cannot calculate the attempts of `%s` to start. "+
+		b.ReportAt("N314", at, "nines cannot calculate the attempts of `%s` to start. "+
 			"The results range from a spare that never fails to one that never starts.", p.Template).
 			Help("%s", help).Approximates = true
 		b.Graph.Take(lower.UnknownStarts, leaf, help)

@@ -17,8 +17,8 @@ type trigger struct {
 	hasGate    bool // a gate falls back for single requests, so idle must serve all requests or none
 	hasStandby bool // a standby fails over to the node
 
-	isOnce      bool // the spare gets one attempt, which is right while nothing below idle is repaired
-	sharesCause bool // the spare fails to start together with others
+	isOnce      bool      // the spare gets one attempt, which is right while nothing below idle is repaired
+	sharedCause model.Pos // set if the spare fails to start together with others
 }
 
 // A starter holds the state of applyStartFailures.

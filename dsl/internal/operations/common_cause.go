@@ -40,7 +40,7 @@ func (b *Builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, amon
 			Help("Apply it to a component that has replicas, or list more components after `among`.")
 		return
 	}
-	if b.nodes.ShareStartFailures(parts) {
+	if b.nodes.ShareStartFailures(parts, b.Pos(c.Span)) {
 		return
 	}
 	first := &b.Sys.Parts[parts[0]]
