@@ -251,6 +251,19 @@ func TestSpareBehindMaintenance(t *testing.T) {
 	}
 }
 
+// TestNestedChoiceBehindMaintenance has two spares, neither of which starts in 1 % of the grid's 24.7 h.
+func TestNestedChoiceBehindMaintenance(t *testing.T) {
+	const text = `component grid { fails every 10y repair 3h  maintenance every 30d for 2h }
+		component a, b { fails to start 10%% }
+		service hall { needs %s }
+		require hall.downtime <= 5m/y`
+	for _, choice := range []string{"grid or any of a x 2", "grid else a else b"} {
+		if v := checkOf(t, fmt.Sprintf(text, choice), CheckOptions{})[0]; v.Status != model.Undecided || v.Value.High < 14.8*60 {
+			t.Errorf("%s: got %s with %+v", choice, v.Status, v.Value)
+		}
+	}
+}
+
 // TestAllCommandsHaveOneRange checks that the range of a share of windows does not depend on who asks.
 func TestAllCommandsHaveOneRange(t *testing.T) {
 	const text = `domain site { availability 99.9% }

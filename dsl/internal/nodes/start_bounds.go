@@ -38,7 +38,9 @@ func (b *Builder) BoundStarts() {
 		t := b.spareTriggers[leaf]
 		failsPartly := func() bool { return t.hasGate && !b.Sys.HasSingleOutcome(t.idle) }
 		// The standby that starts the spare takes no risk for a planned handover, but a gate plans nothing.
-		isMaintained := func() bool { return t.hasGate && slices.ContainsFunc(b.Sys.Around(t.idle), isWork) }
+		isMaintained := func() bool {
+			return (t.hasGate || t.isFlattened) && slices.ContainsFunc(b.Sys.Around(t.idle), isWork)
+		}
 		if !t.isUnsure && !failsPartly() && !isMaintained() && !(t.isOnce && b.hasFailure(t.idle, isRepaired)) {
 			continue
 		}
@@ -69,7 +71,7 @@ func (b *Builder) BoundStarts() {
 		for i := range b.Sys.Nodes {
 			if n := &b.Sys.Nodes[i]; n.Kind == model.Leaf && n.Part == part {
 				n.Part = len(b.Sys.Parts) - 1
-			} else if !t.isUnsure && n.Kind == model.Standby && n.Children[0] == t.idle { // It has nothing left to start.
+			} else if !t.isUnsure && !t.isFlattened && n.Kind == model.Standby && n.Children[0] == t.idle { // It has nothing left to start.
 				*n = model.NewNode(model.Series)
 			}
 		}
