@@ -112,7 +112,7 @@ type Move struct {
 
 // Noun returns a phrase such as "the switch time of db".
 func (m *Move) Noun() string {
-	noun := "the " + m.What + " " + cmp.Or(joinAll(m.Owners), "all services")
+	noun := "the " + m.What + " " + cmp.Or(listFirst(m.Owners), "all services")
 	if m.Mode != "" {
 		noun += " (" + m.Mode + ")"
 	}

@@ -104,11 +104,27 @@ func (s *Source) change(step Step) (model.Edit, bool) {
 	}
 	for _, n := range nodes {
 		if strings.HasPrefix(s.codeOf(n)+" ", step.Old+" ") {
-			at := syntax.Span{Pos: n.Extent().Pos, EndPos: s.after(n.Extent().Pos, strings.Fields(step.Old))}
-			return model.Edit{At: at.ModelPos(), Text: step.New}, true
+			return s.replace(n.Extent().Pos, strings.Fields(step.Old), strings.Fields(step.New)), true
 		}
 	}
 	return model.Edit{}, false
+}
+
+// replace returns the edit that replaces the words at a position. It covers only the words that differ, and at least one,
+// so that a plan can combine settings that change the same clause.
+func (s *Source) replace(at syntax.Position, before, after []string) model.Edit {
+	for len(before) > 1 && len(after) > 1 && before[len(before)-1] == after[len(after)-1] {
+		before = before[:len(before)-1]
+		after = after[:len(after)-1]
+	}
+	same := 0
+	for same < len(before)-1 && same < len(after) && before[same] == after[same] {
+		same++
+	}
+	start := s.after(at, before[:same+1])
+	start.Column -= utf8.RuneCountInString(before[same])
+	span := syntax.Span{Pos: start, EndPos: s.after(at, before)}
+	return model.Edit{At: span.ModelPos(), Text: strings.Join(after[same:], " ")}
 }
 
 // addClause returns the edit that inserts a clause before the closing brace of a service.

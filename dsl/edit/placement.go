@@ -33,11 +33,7 @@ func (t *Text) spreadOut(n syntax.Node) []model.Edit {
 // placeApart returns the edits that put the two replicas of n into different failure domains, or nil if they are there
 // already or the model has no second domain for them.
 func (t *Text) placeApart(n *syntax.Members) []model.Edit {
-	place := n.Place
-	if component, ok := t.declarationOf(n.Part).(*syntax.Component); ok && place == nil {
-		place = component.Place
-	}
-	switch both := t.placesOfPair(place); {
+	switch both := t.placesOfPair(t.placeOf(n)); {
 	case both == "" || n.Spread != nil:
 		return nil
 	case n.Place != nil:
@@ -45,6 +41,21 @@ func (t *Text) placeApart(n *syntax.Members) []model.Edit {
 	default:
 		return insert(n.EndPos, " in "+both)
 	}
+}
+
+// placeOf returns the failure domain that the replicas m are in, or nil if the text names none or several. The domain of
+// their service counts only if they are to leave it.
+func (t *Text) placeOf(m *syntax.Members) *syntax.Ref {
+	if m.Place != nil {
+		return m.Place
+	}
+	if component, ok := t.declarationOf(m.Part).(*syntax.Component); ok && component.Place != nil {
+		return component.Place
+	}
+	if service := t.serviceToLeave(m); service != nil {
+		return service.Place
+	}
+	return nil
 }
 
 // placesOfPair returns the text after `in` that puts one replica into place and another beside it. That is the array
@@ -58,9 +69,14 @@ func (t *Text) placesOfPair(place *syntax.Ref) string {
 		return t.arrayOf(place)
 	}
 	own, ok := t.declarationOf(place).(*syntax.Component)
-	if !ok || len(place.Path) > 1 || own.Size != nil || place.Pos.Filename != t.name {
+	if !ok || len(place.Path) > 1 || own.Size != nil || place.Pos.Filename != t.name || t.twinName(own) == "" {
 		return ""
 	}
+	return "(" + own.Name.Text + ", " + t.twinName(own) + ")"
+}
+
+// twinName returns the name of the first other top-level domain that is declared in the same way as own, or "".
+func (t *Text) twinName(own *syntax.Component) string {
 	sameText := func(a, b syntax.Clause) bool { return t.sourceOf(a) == t.sourceOf(b) }
 	for _, other := range syntax.OfType[*syntax.Component](t.main.Statements) {
 		isAlike := other.Kind == own.Kind && other.Size == nil && slices.EqualFunc(other.Clauses, own.Clauses, sameText)
@@ -68,7 +84,7 @@ func (t *Text) placesOfPair(place *syntax.Ref) string {
 			(own.Place == nil || t.sourceOf(other.Place) == t.sourceOf(own.Place))
 		for _, name := range append([]*syntax.Name{other.Name}, other.More...) {
 			if isAlike && isBeside && name.Text != own.Name.Text {
-				return "(" + own.Name.Text + ", " + name.Text + ")"
+				return name.Text
 			}
 		}
 	}

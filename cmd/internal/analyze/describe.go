@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/dsl"
+	"nines/dsl/edit"
 	"nines/model"
 )
 
@@ -21,7 +22,7 @@ import (
 func (a *Analyzer) describeEdits(rater *answer.Rater, x *model.Explanation) {
 	for _, fixes := range [][]model.Improvement{x.Improvements, x.Open} {
 		for i := range fixes {
-			fixes[i].IsOwn = isOwnFallback(rater, fixes[i])
+			describeSubject(rater, &fixes[i])
 		}
 	}
 	for i := range x.Improvements {
@@ -79,11 +80,12 @@ func (a *Analyzer) describeFix(rater *answer.Rater, fix *model.Improvement, all 
 	if rater == nil || fix.Edits == nil {
 		return
 	}
-	fix.IsOwn = isOwnFallback(rater, *fix)
+	describeSubject(rater, fix)
 	fix.Names = namesChangedBy(rater, *fix)
 	fix.AddsSpare = fix.AddsSpare || summary.AddsSpare(rater.System, *fix)
 	fix.Joins = joinedGroup(rater, *fix)
-	fix.NeedsReplication = fix.Change.Adds() && fix.Change != model.Fallback && fix.Settings() == nil &&
+	addsReplicas := fix.Change.Adds() && fix.Change != model.Fallback || fix.Spares != nil
+	fix.NeedsReplication = addsReplicas && fix.Settings() == nil &&
 		a.lacksReplication(append([]model.Event{fix.Subject}, fix.Affects...))
 	widenToCopies(rater.System, fix)
 	fix.Storm = ""
@@ -94,12 +96,20 @@ func (a *Analyzer) describeFix(rater *answer.Rater, fix *model.Improvement, all 
 	isOwn := func(e model.Edit) bool { return slices.Contains(fix.Edits, e) }
 	for _, d := range addedWarnings(rater, slices.DeleteFunc(slices.Clone(all), isOwn), all) {
 		switch {
-		case summary.IsAboutUnusedName(d) && !a.AllWarnings:
+		case edit.IsUnused(d) && (!a.AllWarnings || fix.Settings() != nil):
 		case d.Code != dsl.RetryStorm:
 			fix.Warnings = append(fix.Warnings, d.Summary)
 		case fix.Storm == "":
 			fix.Storm = d.Summary
 		}
+	}
+}
+
+// describeSubject sets the fields of a fix that follow from the declaration of its subject.
+func describeSubject(rater *answer.Rater, fix *model.Improvement) {
+	fix.IsOwn = isOwnFallback(rater, *fix)
+	if rater != nil && fix.Change == model.AddSite {
+		fix.SiteKind = rater.Text.KindOfDomain(fix.Subject.Pos)
 	}
 }
 
@@ -182,7 +192,7 @@ func addedWarnings(rater *answer.Rater, before, after []model.Edit) (added []mod
 func namesChangedBy(rater *answer.Rater, fix model.Improvement) []string {
 	aspect := judge.AspectOf(fix)
 	edited := rater.Load(fix.Edits)
-	if aspect == "" || edited == nil || fix.Settings() != nil {
+	if aspect == "" || edited == nil || fix.Settings() != nil || fix.Spares != nil {
 		return nil
 	}
 	var names []string

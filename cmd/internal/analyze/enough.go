@@ -21,6 +21,9 @@ func (a *Analyzer) settleFix(ctx context.Context, rater *answer.Rater, v *model.
 	switch plan := v.Together; {
 	case plan != nil && plan.Reached:
 		fix = model.Improvement{Edits: plan.Edits(), Unavailability: plan.After.Value, Value: plan.Steps[len(plan.Steps)-1].Value}
+	case v.Enough && a.meetsByRounding(ctx, rater, *v.Remedy, v.Requirement):
+		v.Enough = false
+		return
 	case v.Enough:
 		fix = *v.Remedy
 	default:
@@ -35,7 +38,23 @@ func (a *Analyzer) settleFix(ctx context.Context, rater *answer.Rater, v *model.
 	}
 }
 
-// settlePlan does the same for the goals of a plan.
+// meetsByRounding reports whether the predicted result of a fix meets q only by rounding. rater may be nil.
+func (a *Analyzer) meetsByRounding(ctx context.Context, rater *answer.Rater, fix model.Improvement, q *model.Requirement) bool {
+	name := a.System.Targets[q.Target].Name
+	q, value := a.predicted(fix, q)
+	return rater != nil && rater.MeetsByRounding(ctx, fix.Edits, name, model.Verdict{Requirement: q, Status: model.Pass, Value: value})
+}
+
+// predicted returns the value of the measure of q after a fix, or nil, and q as a limit on that value.
+func (a *Analyzer) predicted(fix model.Improvement, q *model.Requirement) (*model.Requirement, *model.Value) {
+	if allowed := improve.Allowed(a.System, q); fix.Value == nil && allowed <= 1 && !math.IsNaN(fix.Unavailability) {
+		down := &model.Value{Measure: model.Unavailability, Method: model.Exact, Value: fix.Unavailability}
+		return judge.AverageLimit(a.System, a.System.Targets[q.Target].Name, allowed), down
+	}
+	return q, fix.Value
+}
+
+// settlePlan is settleFix for the goals of a plan.
 func (a *Analyzer) settlePlan(ctx context.Context, rater *answer.Rater, plan *model.Plan) {
 	if !plan.Reached {
 		return
@@ -62,16 +81,11 @@ func leaveUndecided(plan *model.Plan, d *judge.Doubt) {
 
 // doubtAfter returns why q would be undecided after a fix whose predicted result meets it, or nil.
 func (a *Analyzer) doubtAfter(ctx context.Context, rater *answer.Rater, fix model.Improvement, q *model.Requirement) *judge.Doubt {
-	name := a.System.Targets[q.Target].Name
 	edited := a.System
 	if rater != nil {
 		edited = cmp.Or(rater.Load(fix.Edits), edited)
 	}
-	value := fix.Value
-	if allowed := improve.Allowed(a.System, q); value == nil && allowed <= 1 && !math.IsNaN(fix.Unavailability) {
-		q = judge.AverageLimit(a.System, name, allowed)
-		value = &model.Value{Measure: model.Unavailability, Method: model.Exact, Value: fix.Unavailability}
-	}
+	q, value := a.predicted(fix, q)
 	moved := judge.Retargeted(q, a.System, edited)
 	if moved == nil {
 		return nil

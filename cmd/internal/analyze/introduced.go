@@ -40,7 +40,7 @@ func introducedBy(before, after *model.System, target string) func(model.Improve
 			// The product may be nothing without it. A buffer fits only if the dependency itself has changed.
 			return fix.Change != model.Optional && introduced[keyOf(fix.Subject)]
 		}
-		if fix.Change == model.SpreadOut || fix.Change == model.AddDomain { // These only move replicas between domains.
+		if fix.Change == model.SpreadOut || fix.Change == model.AddDomain || fix.Change == model.Unpin { // These only move replicas between domains.
 			return introduced[placementKey]
 		}
 		return slices.ContainsFunc(fix.Affects, func(e model.Event) bool {

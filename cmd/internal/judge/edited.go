@@ -37,7 +37,7 @@ func AspectOf(fix model.Improvement) Aspect {
 			return balancing
 		}
 		return ""
-	case model.AddDomain, model.Optional, model.Tolerate, model.TolerateLonger:
+	case model.CopyEach, model.AddDomain, model.Optional, model.Tolerate, model.TolerateLonger:
 		return ""
 	}
 	return Aspect(fix.Subject.Cause)

@@ -170,7 +170,7 @@ func ShareRow(a, b model.Improvement) bool {
 		a.RaisesQuorum == b.RaisesQuorum && slices.Equal(a.Warnings, b.Warnings)
 	sameEffect := near(a.Saved, b.Saved) && near(a.Unavailability, b.Unavailability)
 	namesSetting := a.Settings() != nil || b.Settings() != nil || a.Move != nil // each names its own file or number
-	namesSeveral := a.Names != nil || b.Names != nil
+	namesSeveral := a.Names != nil || b.Names != nil || a.Change == model.AddSite
 	namesMode := a.Subject.Detail != "" || b.Subject.Detail != ""
 	return !namesSetting && !namesSeveral && !namesMode &&
 		a.Simulated == nil && b.Simulated == nil && sameChange && a.Subject.Cause == b.Subject.Cause && sameEffect

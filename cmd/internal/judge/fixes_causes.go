@@ -32,6 +32,9 @@ func Reduces(x *model.Explanation, fix model.Improvement, c Cause) bool {
 	if !Helps(x, fix) || !ActsOn(x, fix, c) && !replicatesCulprit(x, fix, c) {
 		return false
 	}
+	if replicatesCulprit(x, fix, c) && ActsOn(x, fix, c) && len(DomainLoss(x, c.Cost).Short) == 1 { // It is the only one.
+		return true
+	}
 	isDomain := func(cost model.Cost) bool { return cost.Cause == model.DomainCause }
 	if fix.Change.Adds() && !DomainLoss(x, c.Cost).Up { // The saving of a replica comes first from its own group.
 		ofGroup := fix.LikelySaving(slices.DeleteFunc(slices.Clone(x.Budget), isDomain))

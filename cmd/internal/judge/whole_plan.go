@@ -89,7 +89,7 @@ func LikenessOf(fix model.Improvement) (_ Likeness, ok bool) {
 		like.to = m.ToWords
 		isSingle = len(m.Owners) == 1
 	}
-	hasDetails := fix.Change == model.Adopt || fix.Capacities != nil || fix.Settings() != nil ||
+	hasDetails := fix.Change == model.Adopt || fix.Capacities != nil || fix.Settings() != nil || fix.Spares != nil ||
 		fix.NeedsReplication || fix.RaisesQuorum || fix.RaisedQuorum != ""
 	return like, isSingle && !hasDetails
 }
@@ -155,5 +155,5 @@ func (p *WholePlan) IsFound() bool { return p != nil && p.Status != model.Fail }
 
 // IsPurchase reports whether a change costs money every month, whether or not the model gives the price.
 func (c PlannedChange) IsPurchase() bool {
-	return c.Change.Adds() || c.Change == model.Capacity || c.Change == model.AddSite || c.Change == model.AllHours
+	return c.Change.Adds() || slices.Contains([]model.Change{model.CopyEach, model.Capacity, model.AddSite, model.AllHours}, c.Change)
 }

@@ -109,7 +109,7 @@ func (w *rewriter) clausesWithInherited(
 	w.MarkUsed(parent.Name)
 	var inherited []syntax.Clause
 	for _, c := range w.clausesWithInherited(parent, services, append(heirs, s)) {
-		overridden := slices.ContainsFunc(s.Clauses, func(own syntax.Clause) bool { return overridesClause(own, c) })
+		overridden := slices.ContainsFunc(s.Clauses, func(own syntax.Clause) bool { return Overrides(own, c) })
 		if !overridden {
 			inherited = append(inherited, syntax.CopyMembers(c)) // a copy, so that s gets its own replicas
 		}
@@ -117,11 +117,11 @@ func (w *rewriter) clausesWithInherited(
 	return append(inherited, s.Clauses...)
 }
 
-// overridesClause reports whether a clause that a service declares replaces a clause that it inherits through `like`.
+// Overrides reports whether a clause that a service declares replaces a clause that it inherits through `like`.
 // A clause that a service can have only once, such as `up at` or `demand`, is replaced by one of the same type.
 // A `common cause` is replaced by one among the same components.
 // `no deploys` and `deploys` replace each other. All other inherited clauses are kept.
-func overridesClause(declared, inherited syntax.Clause) bool {
+func Overrides(declared, inherited syntax.Clause) bool {
 	switch inherited.(type) {
 	// A service can have only one clause of each of these types.
 	case *syntax.UpAt, *syntax.Demand, *syntax.Open, *syntax.Errors, *syntax.Capacity,

@@ -22,7 +22,7 @@ type Finder struct {
 	trees map[string]*syntax.File // by file name
 
 	params map[*dsl.Name]*param
-	heirs  map[string][]string // by full name: the services that are like it
+	heirs  map[string][]*syntax.Service // by full name: the services that are like it
 
 	instance instance // of the file that is being searched
 	found    []*Dial
@@ -56,7 +56,7 @@ func NewFinder(name string, index *dsl.Index, text *edit.Text, sys *model.System
 	f := &Finder{text: text, sys: sys, index: index}
 	f.trees = map[string]*syntax.File{}
 	f.params = map[*dsl.Name]*param{}
-	f.heirs = map[string][]string{}
+	f.heirs = map[string][]*syntax.Service{}
 	f.main = f.read(name)
 	for _, file := range f.trees {
 		eachNode(file, func(n syntax.Node) { f.addReference(n, file == f.main) })
@@ -139,7 +139,7 @@ func (f *Finder) addReference(n syntax.Node, isMain bool) {
 	case *syntax.Service:
 		if n.Like != nil && last(n.Like) != nil {
 			base := last(n.Like).Full
-			f.heirs[base] = append(f.heirs[base], f.namesOf(n)...)
+			f.heirs[base] = append(f.heirs[base], n)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/dsl/edit"
 	"nines/model"
 )
 
@@ -11,13 +12,18 @@ import (
 const losesDomainCode = "W123"
 
 // AddedRisks returns the number of warnings that some edits add. That includes the error of a requirement. It leaves out
-// the loss of a failure domain for a group that had no spare, because that group did not survive the loss either.
+// the loss of a failure domain for a group that had no spare, because that group did not survive the loss either. It also
+// leaves out the declarations that an import would no longer write after a setting.
 func AddedRisks(rater *answer.Rater, edits []model.Edit) (added int) {
+	hasSetting := model.Improvement{Edits: edits}.Settings() != nil
 	counts := map[string]int{}
 	for _, d := range rater.Diagnostics(nil) {
 		counts[d.Code]--
 	}
 	for _, d := range rater.Diagnostics(edits) {
+		if edit.IsUnused(d) && hasSetting {
+			continue
+		}
 		if d.Code == losesDomainCode && hadNoSpare(rater.System, rater.Load(edits), d.Pos) {
 			continue
 		}

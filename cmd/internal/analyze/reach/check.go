@@ -72,6 +72,12 @@ func (s *search) verdictsWith(steps plan) (*model.System, []model.Verdict, error
 	}
 	if s.ctx.Err() == nil {
 		if sys, verdicts, err := s.Check(s.unmetered, steps.edits()); s.ctx.Err() == nil {
+			verdicts = slices.Clone(verdicts)
+			for i, v := range verdicts {
+				if q := derive.RestatedRequirement(s.Rater.System, v.Requirement, sys); slices.Contains(s.Wanted, q) {
+					verdicts[i] = s.unrounded(steps, q, v)
+				}
+			}
 			return sys, verdicts, err
 		}
 	}

@@ -1,11 +1,23 @@
 package topology
 
-// A Setting is a change to the imported files that adds redundancy, together with the result of importing the changed
+import "nines/model"
+
+// A Setting is a change to the imported files that saves downtime, together with the result of importing the changed
 // files. Advice names these settings.
 type Setting struct {
 	Text string // as the files write it, such as "replicas: 3"
 	File string // the file to change, or "" if it is unknown
 
-	Service *Service // for a setting of a Service: that service after the change
-	Cloud   *Cloud   // for a setting of a Cloud: that cloud after the change
+	// For a setting of a Service: the kind of fix, and its effect. An update may read the service differently from a
+	// first import, so the effect is only on the fields that the setting decides.
+	Change model.Change
+	Apply  func(*Service)
+
+	Cloud *Cloud // for a setting of a Cloud: that cloud after the change
+}
+
+// With returns s after a change of its files.
+func (s Service) With(setting *Setting) *Service {
+	setting.Apply(&s)
+	return &s
 }

@@ -93,7 +93,7 @@ var rules = map[string]string{
 	"timing":      words("asynchronous synchronous partial"),
 	"change": words("perfect half_repair half_detect half_bad half_rate half_often careful singly one_more two_more several_more " +
 		"fallback retry capacity adopt half_failed half_check spread add_domain add_repairer optional tolerate canary automate add_check " +
-		"all_hours no_downtime drain tolerate_longer add_site moved"),
+		"all_hours no_downtime drain tolerate_longer add_site copy_each unpin share_volume moved"),
 	"cause": words("component domain itself deploys takeover common_cause shock link partition maintenance messages " +
 		"timeout errors demand crew module start cold_start recovery reduced_service restore"),
 	"measure": words(strings.Trim(fmt.Sprint(model.ResultMeasures()), "[]")),

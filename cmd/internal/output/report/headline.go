@@ -23,7 +23,7 @@ type headlineService struct {
 	Currency     string   `json:"currency,omitempty"`                   // the currency of the costs in the model
 	OnlyMachines bool     `json:"only_machines,omitempty"`              // true if this is the lead or the only headline, and counts neither bad deploys nor failures of a whole service
 
-	SoftDependencies []string `json:"soft_dependencies,omitempty"` // the dependencies that the service itself lists as optional
+	SoftDependencies []string `json:"soft_dependencies,omitempty"` // the dependencies that the service or its hard dependencies list as optional
 }
 
 func newHeadlineService(sys *model.System, t model.Target) headlineService {

@@ -36,6 +36,3 @@ func FixHeading(g judge.FixGroup) string {
 		judge.UnmeasuredProviders: "only with another provider, and not measured:",
 	}[g]
 }
-
-// IsAboutUnusedName reports whether d warns that nothing refers to a declaration.
-func IsAboutUnusedName(d model.Diagnostic) bool { return d.Code == UnusedCode || d.Code == "W122" }

@@ -73,8 +73,8 @@ func whyNoFix(sys *model.System, x *model.Explanation, c judge.Cause) string {
 	return "nines knows no change to the model that reduces it"
 }
 
-// SpareHint says how to add a spare, if the cause is one of several replicas that are all needed, and is otherwise "". That
-// is no fix, because only the owner knows whether they hold different data. sys may be nil.
+// SpareHint says how to add a spare, if the cause is one of several replicas that are all needed, and is otherwise "". Only
+// the owner knows whether they hold different data. sys may be nil.
 func SpareHint(sys *model.System, cause model.Cost) string {
 	part := partOf(sys, cause)
 	count := countInSeries(sys, part)
@@ -85,8 +85,8 @@ func SpareHint(sys *model.System, cause model.Cost) string {
 	if count == 2 {
 		all = "both"
 	}
-	return fmt.Sprintf("%s replicas of %s are needed. If a spare could replace any of them, write `%d of %s x %d`",
-		all, part.Template, count, part.Template, count+1)
+	return fmt.Sprintf("%s replicas of %s are needed. If each holds its own data, give each a copy. "+
+		"If one spare could replace any of them, write `%d of %s x %d`", all, part.Template, count, part.Template, count+1)
 }
 
 // AddsSpare reports whether a fix adds a replica to several that are all needed.

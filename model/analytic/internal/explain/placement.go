@@ -20,8 +20,8 @@ func (p *proposer) layoutFixes(t model.Target) []model.Improvement {
 		return nil
 	}
 	parts := partsAndDomains(p.sys.Hard(), t.Node) // Hard leaves out the soft dependencies
-	fixes := slices.Concat(p.moreRepairers(parts), p.balancingFixes(t), p.restartPolicies(parts),
-		p.allHoursFixes(parts), p.capacityFixes(t), p.siteFixes(t))
+	fixes := slices.Concat(p.moreRepairers(parts), p.balancingFixes(t), p.settingFixes(parts),
+		p.allHoursFixes(parts), p.capacityFixes(t), p.siteFixes(t), p.secondDomainFixes(t, parts), p.shardFixes(t))
 	sets := replicaSets(p.sys, t)
 	// An array of failure domains, such as zone[1] to zone[3], has one declaration. Its position identifies the array.
 	arrayOf := func(s replicaSet) model.Pos { return p.sys.Parts[s.domains[0]].Pos }
@@ -165,7 +165,7 @@ func (p *proposer) spreadOut(sets []replicaSet) (fix model.Improvement, ok bool)
 	var names []string
 	var at []model.Pos
 	for _, set := range sets {
-		if set.usedDomains < min(set.size, len(set.domains)) {
+		if set.usedDomains < min(set.size, len(set.domains)) && p.text.Edits(model.SpreadOut, []model.Pos{set.pos}) != nil {
 			names = append(names, set.name)
 			at = append(at, set.pos)
 		}

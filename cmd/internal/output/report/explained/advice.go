@@ -80,9 +80,8 @@ func (v TargetView) FixesAndRemarks(planned []model.Improvement) (t layout.Block
 	if v.Complete && v.Untried >= minUntried { // Untried is the largest share that the skipped fixes could save
 		unlisted = append(unlisted, "Some other fixes were not tried, to keep the answer quick.")
 	}
-	if v.focused == nil && !v.InProbabilities() && v.Down < summary.Negligible && v.Story.Missed() == nil {
-		t.Footnotes = append(t.Footnotes, "These savings hardly matter. Real downtime is more likely to come from what the "+
-			"model leaves out, such as a shared zone or bad deploys.")
+	if v.focused == nil && !v.InProbabilities() && summary.NextNine(v.Down) == "" && v.Story.Missed() == nil {
+		t.Footnotes = append(t.Footnotes, summary.NoHigherTarget)
 	}
 	if v.FaultTree {
 		return t.WithInlineCaption("Effect of each event"), unlisted

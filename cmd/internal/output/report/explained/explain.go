@@ -323,7 +323,7 @@ func (v TargetView) improveSuggestion() layout.Block {
 	switch {
 	case missesSLO:
 		return v.NextImprove("It looks for changes that meet the SLO.", flags...)
-	case v.Down > summary.Negligible:
+	case summary.NextNine(v.Down) != "":
 		return v.NextImprove("It combines fixes to reach that target.", append(flags, "--to", summary.NextNine(v.Down))...)
 	}
 	return layout.Block{}

@@ -1,0 +1,32 @@
+package edit
+
+import (
+	"fmt"
+
+	"nines/dsl/syntax"
+	"nines/model"
+)
+
+// copyEach returns the edits that turn each of the replicas n, which are all needed, into a pair. Both members of a pair
+// stay in its failure domain. The result is nil unless n has the form `all of shard x 20`.
+func (t *Text) copyEach(n syntax.Node) []model.Edit {
+	m, ok := n.(*syntax.Members)
+	if !ok || m.Word != "all" || m.Size == nil {
+		return nil
+	}
+	shard, ok := t.declarationOf(m.Part).(*syntax.Component)
+	if !ok {
+		return nil
+	}
+	name := t.unusedName(shard.Name.Text+"-pair", t.resolve(m.Part))
+	takeover := bothActive
+	if t.mayFailOver(shard) {
+		takeover = t.Takeover
+	}
+	pair := pairDeclaration(shard, name, shard.Name.Text+" x 2", takeover, nil /* uses */)
+	if _, runs := t.serviceThatRuns(m); runs != nil && takeover == bothActive { // `runs` takes no expression.
+		pair = fmt.Sprintf("pool %s { %s x 2 }", name, shard.Name.Text)
+	}
+	last := m.Part.Path[len(m.Part.Path)-1]
+	return append(t.insertLineAbove(shard.Pos, pair), model.Edit{At: last.Span.ModelPos(), Text: name})
+}
