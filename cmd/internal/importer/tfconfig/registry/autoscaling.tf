@@ -20,6 +20,13 @@ resource "aws_launch_template" "this" {
 }
 
 resource "aws_autoscaling_policy" "this" {
-  count                  = try(length(var.scaling_policies), 0) + try(length(var.schedules), 0)
+  count                  = try(length(var.scaling_policies), 0)
   autoscaling_group_name = aws_autoscaling_group.this[*].id
+}
+
+resource "aws_autoscaling_schedule" "this" {
+  count                  = coalesce(var.create_schedule, true) ? try(length(var.schedules), 0) : 0
+  autoscaling_group_name = aws_autoscaling_group.this[*].id
+  desired_capacity       = try(values(var.schedules)[count.index].desired_capacity, null)
+  min_size               = try(values(var.schedules)[count.index].min_size, null)
 }

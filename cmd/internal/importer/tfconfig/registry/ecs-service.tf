@@ -42,5 +42,11 @@ resource "aws_appautoscaling_target" "this" {
   min_capacity = min(coalesce(var.autoscaling_min_capacity, 1), coalesce(var.desired_count, 1))
 }
 
+resource "aws_appautoscaling_scheduled_action" "this" {
+  count                  = local.created && coalesce(var.enable_autoscaling, true) ? try(length(var.autoscaling_scheduled_actions), 0) : 0
+  resource_id            = aws_ecs_service.this[0].id
+  scalable_target_action = values(var.autoscaling_scheduled_actions)[count.index]
+}
+
 output "tasks_iam_role_name" { value = aws_iam_role.this.id }
 output "tasks_iam_role_arn" { value = aws_iam_role.this.arn }
