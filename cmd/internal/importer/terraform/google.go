@@ -3,6 +3,8 @@ package terraform
 import (
 	"slices"
 	"strings"
+
+	"nines/cmd/internal/importer/tfconfig"
 )
 
 // googleZones is the number of zones that Google's regional products use by default.
@@ -129,7 +131,7 @@ func readInstanceGroup(n *node) {
 	}
 }
 
-// readGKE sets the number of zones of a GKE cluster. It counts the node_locations of the node pools. If no pool lists
+// readGKE sets the zones and the nodes of a GKE cluster. It counts the node_locations of the node pools. If no pool lists
 // any, it counts the node_locations of the cluster, plus the cluster's location if that is a zone. A regional cluster
 // that lists no zones has 3 (googleZones).
 func readGKE(n *node) {
@@ -151,12 +153,49 @@ func readGKE(n *node) {
 		causes := slices.Concat(z.unknown, n.resource.Get("location").Unknowns())
 		n.proves(oneZone, condition{missing: "the files do not show its zones", causes: causes})
 	}
-	if n.Zones == 1 { // the sizes are per zone, so a cluster in several zones has a spare node anyway
-		if len(pools) == 0 {
-			pools = n.members
-		}
-		n.setNodes(pools, "autoscaling.total_min_node_count", "autoscaling.min_node_count", "node_count", "initial_node_count")
+	if !flagIs(n.resource, "enable_autopilot", true, false).met { // Autopilot manages its own pools
+		all := gkePools(n.resource, pools)
+		n.setNodes(all, n.gkePoolSize)
+		n.setSpotNodes(all)
 	}
+}
+
+// gkePools returns the pools of a GKE cluster: the separate ones, or else its node_pool blocks, which a state fills with
+// all pools. The cluster itself stands for its default pool.
+func gkePools(cluster *tfconfig.Resource, separate []*tfconfig.Resource) []nodePool {
+	if len(separate) > 0 {
+		keepsDefault := flagIs(cluster, "remove_default_node_pool", false, false).met
+		if keepsDefault && positiveOr(cluster.Get("initial_node_count"), 0) > 0 {
+			return append(poolsOf(separate...), poolsOf(cluster)...)
+		}
+		return poolsOf(separate...)
+	}
+	if !isSet(cluster, "node_pool") {
+		return poolsOf(cluster)
+	}
+	var pools []nodePool
+	for _, block := range cluster.Get("node_pool").Items() {
+		pools = append(pools, nodePool{Value: block, owner: cluster})
+	}
+	return pools
+}
+
+// gkePoolSize returns the lowest number of nodes in all zones of a pool of GKE. Every size but total_min_node_count is
+// per zone. Of the two minimums of an autoscaler, the one that is not used is omitted or 0.
+func (n *node) gkePoolSize(pool nodePool) (int, bool) {
+	zones := n.Zones
+	if own := pool.Get("node_locations"); own.IsSet() && own.IsKnown() {
+		zones = len(own.Items())
+	}
+	if !pool.has("autoscaling") {
+		perZone, found := n.poolSize(pool, "node_count", "initial_node_count")
+		return perZone * zones, found
+	}
+	if total, _ := n.poolSize(pool, "autoscaling.total_min_node_count"); total > 0 {
+		return total, true
+	}
+	perZone, _ := n.poolSize(pool, "autoscaling.min_node_count")
+	return perZone * zones, true
 }
 
 // readCloudSQL gives a regional instance of Cloud SQL a standby in a second zone. It leaves out a read replica.

@@ -63,9 +63,10 @@ func (r *Resource) Block() string {
 }
 
 // Get returns the configured values at a dotted path of arguments, such as "settings.tier". See Value.Get.
-func (r *Resource) Get(path string) Value {
-	return Value{config: r.config, items: []any{r}}.Get(path)
-}
+func (r *Resource) Get(path string) Value { return r.Arguments().Get(path) }
+
+// Arguments returns r as a value whose Get reads the arguments of r.
+func (r *Resource) Arguments() Value { return Value{config: r.config, items: []any{r}} }
 
 // ProviderRegion returns the argument `region` of the provider that manages r, or an empty Value if it has none. That
 // provider is the one in r's argument `provider`, or else the one that its type begins with, such as "aws".

@@ -15,4 +15,11 @@ resource "aws_eks_node_group" "this" {
   scaling_config {
     desired_size = try(coalesce(local.groups[count.index].desired_size), var.eks_managed_node_group_defaults.desired_size, 1)
   }
+
+  capacity_type = try(
+    coalesce(local.groups[count.index].capacity_type),
+    coalesce(local.groups[count.index].instance_market_options.market_type),
+    var.eks_managed_node_group_defaults.capacity_type,
+    null,
+  )
 }
