@@ -60,7 +60,7 @@ type Part struct {
 	Instance  string    // what an instance of a Workload is called: "task", "vm" or "worker"
 	Detect    float64   // seconds until a health check notices a hung instance; 0 if there is none
 	Recovery  Recovery
-	Spot      bool    // the provider can take the instances of a Workload back
+	Spot      bool    // the provider can take the instances of a Workload, or the ClusterNodes, back
 	Recreated bool    // each deploy stops all instances before it starts new ones
 	Canary    float64 // the share of requests in the first stage of a deploy; 0 if it has only one stage
 
