@@ -68,7 +68,8 @@ func (n *node) readScheduledActions(targets []*tfconfig.Resource) {
 
 // scaleIn lowers the number of instances of n to the lowest of the sizes, and asks about it.
 func (n *node) scaleIn(sizes []scheduledSize) {
-	sizes = slices.DeleteFunc(sizes, func(s scheduledSize) bool { return s.instances == unchanged || s.instances >= n.Instances })
+	keepsSize := func(s scheduledSize) bool { return s.instances == unchanged || s.instances >= n.Instances }
+	sizes = slices.DeleteFunc(sizes, keepsSize)
 	if len(sizes) == 0 {
 		return
 	}

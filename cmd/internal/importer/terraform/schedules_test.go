@@ -7,6 +7,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"nines/cmd/internal/importer/tfconfig"
 	"nines/cmd/internal/importer/topology"
 )
 
@@ -114,5 +115,17 @@ func TestSchedules(t *testing.T) {
 		if got := cloud.Parts[0].Instances; got != c.instances || !asksOnly(claims, c.claim) {
 			t.Errorf("%s\ngot %d instances and %q, want %d and %q", c.files, got, claims, c.instances, c.claim)
 		}
+	}
+}
+
+// TestScheduleAdvice checks that the advice raises the schedule, and not the minimum that it replaces.
+func TestScheduleAdvice(t *testing.T) {
+	config := tfconfig.LoadPlan("state.json", []byte(stateOf(
+		`aws_autoscaling_group.web "name": "web", "min_size": 2, "availability_zones": ["a", "b"]`,
+		`aws_autoscaling_schedule.s "autoscaling_group_name": "web", "min_size": 1, "desired_capacity": 1, "max_size": -1`)))
+	cloud, _ := Import(config)
+	settings := Settings(config, cloud)
+	if len(settings) != 1 || settings[0].Text != "min_size = 2, desired_capacity = 2" {
+		t.Errorf("got %+v", settings)
 	}
 }
