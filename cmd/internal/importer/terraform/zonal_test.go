@@ -91,3 +91,33 @@ func TestDesignTargetIncludesRegion(t *testing.T) {
 		t.Errorf("the unavailability is %g\n%s", got, text)
 	}
 }
+
+// TestCosmosWriteLocation checks that the order of the locations does not matter.
+func TestCosmosWriteLocation(t *testing.T) {
+	location := func(region, priority, redundant string) string {
+		return `geo_location {; location = "` + region + `"; failover_priority = ` + priority + "; zone_redundant = " + redundant + "; };"
+	}
+	for _, c := range []struct {
+		a, b   string
+		zonal  bool
+		region string
+		claim  string
+	}{
+		{location("westeurope", "0", "false"), location("northeurope", "1", "true"), true, "westeurope", ""},
+		{location("westeurope", "1", "false"), location("North Europe", "0", "true"), false, "northeurope", ""},
+		{location("westeurope", "0", "null"), location("northeurope", "var.open", "true"), true, "westeurope", ""},
+		{location("westeurope", "0", "var.open"), "", true, "westeurope", "one zone, because the variable `open`"},
+		{location("uksouth", "var.open", "false"), location("northeurope", "var.open", "true"), true, "westeurope", "`open`"},
+		{location("uksouth", "var.open", "true"), location("northeurope", "var.open", "true"), false, "westeurope", ""},
+	} {
+		for _, blocks := range []string{c.a + c.b, c.b + c.a} {
+			cloud, claims := importText(t, `resource "azurerm_cosmosdb_account" "db" {; location = "westeurope";`+blocks+`}
+				resource "azurerm_container_app" "web" {
+					template {; min_replicas = 1; container {; env {; name = "URL"; value = azurerm_cosmosdb_account.db.endpoint; }; }; }
+				}`)
+			if db := cloud.Parts[0]; db.Zonal != c.zonal || db.Region != c.region || !asksOnly(claims, c.claim) {
+				t.Errorf("%s: got %t, %s and %q", blocks, db.Zonal, db.Region, claims)
+			}
+		}
+	}
+}
