@@ -9,30 +9,35 @@ output "azs" { value = var.azs }
 resource "aws_subnet" "private" {
   count             = try(length(var.private_subnets), 0)
   availability_zone = element(var.azs, count.index)
+  vpc_id            = aws_vpc.this.id
 }
 output "private_subnets" { value = aws_subnet.private[*].id }
 
 resource "aws_subnet" "public" {
   count             = try(length(var.public_subnets), 0)
   availability_zone = element(var.azs, count.index)
+  vpc_id            = aws_vpc.this.id
 }
 output "public_subnets" { value = aws_subnet.public[*].id }
 
 resource "aws_subnet" "database" {
   count             = try(length(var.database_subnets), 0)
   availability_zone = element(var.azs, count.index)
+  vpc_id            = aws_vpc.this.id
 }
 output "database_subnets" { value = aws_subnet.database[*].id }
 
 resource "aws_subnet" "elasticache" {
   count             = try(length(var.elasticache_subnets), 0)
   availability_zone = element(var.azs, count.index)
+  vpc_id            = aws_vpc.this.id
 }
 output "elasticache_subnets" { value = aws_subnet.elasticache[*].id }
 
 resource "aws_subnet" "intra" {
   count             = try(length(var.intra_subnets), 0)
   availability_zone = element(var.azs, count.index)
+  vpc_id            = aws_vpc.this.id
 }
 output "intra_subnets" { value = aws_subnet.intra[*].id }
 
