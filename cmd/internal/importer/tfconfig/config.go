@@ -43,6 +43,8 @@ type Config struct {
 	VarFiles []string
 	// IsState is true for a state. Any of its values may be a secret, so none may be shown.
 	IsState bool
+	// IsPartial is true for a plan that leaves some changes for later, and so may lack resources.
+	IsPartial bool
 
 	source        Source
 	root          *module            // nil for a plan

@@ -24,6 +24,8 @@ import (
 type plan struct {
 	state                      // the file may be a state instead
 	PlannedValues *stateValues `json:"planned_values"`
+	Errored       bool         `json:"errored"`
+	Complete      *bool        `json:"complete"` // nil before Terraform 1.8
 	PriorState    struct {
 		Values stateValues `json:"values"`
 	} `json:"prior_state"`
@@ -134,6 +136,7 @@ func LoadPlan(file string, text []byte) *Config {
 		p.readState()
 		return p.Config
 	}
+	p.IsPartial = p.plan.Complete != nil && !*p.plan.Complete
 	p.addModule(p.plan.PlannedValues.Root, nil /* parent */, allResources)
 	// The data sources that were read during the plan are only in the prior state.
 	p.addModule(p.plan.PriorState.Values.Root, nil /* parent */, onlyDataSources)
@@ -153,6 +156,9 @@ func (p *planReader) decode(text []byte) bool {
 		beforeError := text[:max(0, syntaxError.Offset-1)]
 		p.currentRange.Start = hcl.Pos{Line: 1 + bytes.Count(beforeError, []byte("\n")), Column: 1}
 		p.fail(codeInvalid, p.currentRange, help, "%s is not valid JSON, so it cannot be read as a plan or a state.", p.file)
+	case p.plan.Errored:
+		p.fail(codeInvalid, noRange, "Fix the error that `terraform plan` reports, and create the plan again.",
+			"%s may lack resources, because planning failed: it has `errored: true`.", p.file)
 	case p.plan.Lineage != "" && !isState:
 		p.fail(codeInvalid, noRange, help, "%s is a state that is encrypted, or has a format that nines cannot read.", p.file)
 	case err != nil || p.plan.PlannedValues == nil && !isState:
