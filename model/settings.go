@@ -56,18 +56,25 @@ func describeSettings(change Change, settings []Setting) string {
 // describePlaces says where some settings belong. It writes each file once, and only counts the last of many settings.
 func describePlaces(settings []Setting) string {
 	const most = 6
+	isElsewhere := func(s Setting) bool { return s.File != settings[0].File }
 	others := ""
 	if len(settings) > most {
-		others = fmt.Sprintf(" and %d other services", len(settings)-most/2)
-		settings = settings[:most/2]
+		others = fmt.Sprintf(" and %d others", len(settings)-most/2)
 	}
 	var byFile []Setting
-	for _, s := range settings {
-		if i := slices.IndexFunc(byFile, func(other Setting) bool { return other.File == s.File }); i >= 0 {
-			byFile[i].For += ", " + s.For
-		} else {
+	for i, s := range settings {
+		k := slices.IndexFunc(byFile, func(other Setting) bool { return other.File == s.File })
+		switch {
+		case others != "" && i >= most/2:
+		case k >= 0:
+			byFile[k].For += ", " + s.For
+		default:
 			byFile = append(byFile, s)
 		}
+	}
+	if !slices.ContainsFunc(settings, isElsewhere) {
+		byFile[0].For += others
+		others = ""
 	}
 	var places []string
 	for _, s := range byFile {

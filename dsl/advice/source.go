@@ -15,6 +15,7 @@ type Source struct {
 	file     *syntax.File
 	code     []byte                      // the text, with blanks in place of comments
 	declared map[string]syntax.Statement // the top-level declarations, by name
+	advised  map[string]string           // the declarations in its comments, by their headOf; nil until inFull is called
 }
 
 // NewSource returns the source with the given text, which was parsed into file.
@@ -55,7 +56,11 @@ func (s *Source) Edits(p Patch) []model.Edit {
 	var edits []model.Edit
 	for _, step := range p.Steps {
 		if step.Name == "" {
-			edits = append(edits, s.declare(step.New)...)
+			declaration := s.inFull(step.New)
+			if declaration == "" {
+				return nil
+			}
+			edits = append(edits, s.declare(declaration)...)
 			continue
 		}
 		e, ok := s.change(step)
@@ -66,6 +71,25 @@ func (s *Source) Edits(p Patch) []model.Edit {
 		edits = append(edits, e)
 	}
 	return edits
+}
+
+// inFull returns the declaration that a step adds, or "" if the user has deleted the comment that it stands for.
+func (s *Source) inFull(declaration string) string {
+	if declaration != headOf(declaration) {
+		return declaration
+	}
+	if s.advised == nil {
+		s.advised = map[string]string{}
+		for _, c := range s.file.Comments {
+			p, _ := Parse(c.Text)
+			for _, step := range p.Steps {
+				if head := headOf(step.New); step.Name == "" && head != step.New {
+					s.advised[head] = step.New
+				}
+			}
+		}
+	}
+	return s.advised[declaration]
 }
 
 // declare returns the edit that adds a declaration, or nil if its name is declared already. The edit is the same for
