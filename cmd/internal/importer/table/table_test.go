@@ -57,3 +57,21 @@ func TestLimitOnBytes(t *testing.T) {
 		}
 	}
 }
+
+// The caller gets only a sample of a table that has too many rows. Comments and line breaks in cells are no rows.
+func TestExcessRowsAreNotRead(t *testing.T) {
+	const extraLines = "# note\n\n\"a\nb\"\n" // one row
+	for _, c := range []struct{ plain, rows, line int }{
+		{plain: maxRows - 1, rows: maxRows},
+		{plain: maxRows + 5, rows: sampleRows, line: maxRows + 5},
+	} {
+		rows, line := 0, 0
+		text := "name\n" + extraLines + strings.Repeat("a\n", c.plain)
+		for _, d := range Read("t.csv", []byte(text), []Column{{Name: "name", Required: true}}, func(*Row) { rows++ }) {
+			line = d.Pos.Line
+		}
+		if rows != c.rows || line != c.line {
+			t.Errorf("%+v: got %d rows, and an error on line %d", c, rows, line)
+		}
+	}
+}
