@@ -104,6 +104,7 @@ type Fit struct {
 	// outage of another service.
 	DividesOutages bool
 
+	unseen     float64          // the seconds that an incident counts as if the table rounds its length to nothing
 	coinciding map[identity]int // numbers the sets of several incidents that cover nearly the same time, from 1
 }
 
@@ -186,6 +187,7 @@ func (f *Fit) splitByPeriod(all []Incident) (inside map[string][]Incident, outsi
 func (h *History) newFit(o Options) *Fit {
 	f := &Fit{From: o.From, To: o.To, Relative: h.Relative, Forecast: o.Forecast, Deploys: o.Deploys}
 	f.Monitored = h.uptimes != nil
+	f.unseen = unseenLength(h.written())
 	from, to := h.periodOf(h.incidents)
 	f.From = cmp.Or(f.From, from)
 	f.To = cmp.Or(f.To, to)
@@ -243,6 +245,9 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 		// all requests fail.
 		asTotalOutage := outage
 		asTotalOutage.lost = outage.length()
+		if !outage.open {
+			asTotalOutage.lost = cmp.Or(outage.length(), f.unseen)
+		}
 		rollbacks.add(asTotalOutage)
 	}
 	if f.BadDeploys > f.Deploys {
@@ -290,7 +295,7 @@ func estimateShare(k, n float64) Estimate {
 func (f *Fit) fitComponent(name string, units int, outages []outage, uptime float64, o *Options) Component {
 	prior, known := o.Known[name]
 	c := Component{Name: name, Units: units, Known: known, Up: uptime}
-	repairs := repairTimes{prior: prior.Repair, precise: f.Monitored}
+	repairs := repairTimes{prior: prior.Repair, unseen: f.unseen}
 	for _, outage := range outages {
 		f.countOutage(&c, outage, o)
 		if !outage.start().Before(f.From) {

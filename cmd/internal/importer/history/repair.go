@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"time"
 
 	"gonum.org/v1/gonum/mathext"
 	"gonum.org/v1/gonum/stat/distuv"
@@ -21,11 +22,11 @@ import (
 // A repair that has not ended is a censored observation. It weights the posterior with the probability of
 // lasting at least that long.
 type repairTimes struct {
-	prior   float64   // the mean repair time in seconds if it is known in advance, or 0
-	precise bool      // the times were measured, so minRepairTime does not apply
-	logs    []float64 // the logarithms of the finished repair times
-	open    []float64 // the logarithms of the times so far of unfinished repairs
-	guess   float64   // the longest time in seconds that was guessed for a repair of unknown length, or 0
+	prior  float64   // the mean repair time in seconds if it is known in advance, or 0
+	unseen float64   // see Fit.unseen
+	logs   []float64 // the logarithms of the finished repair times
+	open   []float64 // the logarithms of the times so far of unfinished repairs
+	guess  float64   // the longest time in seconds that was guessed for a repair of unknown length, or 0
 }
 
 // These constants define the prior of the variance of the logarithms.
@@ -34,9 +35,20 @@ const (
 	priorEvents = 4   // its weight, in observations
 )
 
-// minRepairTime is the shortest time in seconds that a finished outage counts as. Many tables record only
-// minutes, so an incident can seem to have no length.
-const minRepairTime = 30
+// unseenLength returns the seconds that an incident counts as if it seems to have no length. That is half the precision
+// of the table, which is the longest time from a second to a minute that divides all known lengths.
+func unseenLength(incidents []Incident) float64 {
+	precision := time.Minute
+	for _, i := range incidents {
+		if i.isOpen() || i.guessed {
+			continue
+		}
+		for rest := i.End.Sub(i.Start).Round(time.Millisecond); rest > 0; { // Euclid's algorithm
+			precision, rest = rest, precision%rest
+		}
+	}
+	return max(precision, time.Second).Seconds() / 2
+}
 
 // manyRepairs is the number of finished repairs from which their mean is steady enough to include unfinished ones. It is
 // chosen, not derived.
@@ -46,16 +58,18 @@ const manyRepairs = 10
 const gridSize = 64
 
 // add records the repair time of an outage. That is o.lost, the length of the outage weighted by the share of requests
-// that failed. A finished outage counts as at least minRepairTime. An unfinished one is ignored while o.lost is 0.
+// that failed. A finished outage without a length lasts for r.unseen. An unfinished one is ignored while o.lost is 0.
 // A guessed length is no observation, so it does not narrow the range.
 func (r *repairTimes) add(o outage) {
-	switch lost := o.lost; {
+	lost := o.lost
+	if lost == 0 && !o.open {
+		lost = r.unseen * o.incidents[0].failedShare()
+	}
+	switch {
 	case o.guessed:
-		r.guess = max(r.guess, lost, minRepairTime)
-	case !o.open && r.precise && lost > 0:
-		r.logs = append(r.logs, math.Log(lost))
+		r.guess = max(r.guess, lost)
 	case !o.open:
-		r.logs = append(r.logs, math.Log(max(lost, minRepairTime)))
+		r.logs = append(r.logs, math.Log(lost))
 	case lost > 0:
 		r.open = append(r.open, math.Log(lost))
 	}

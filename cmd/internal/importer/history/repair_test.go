@@ -28,3 +28,37 @@ func TestOpenAmongMany(t *testing.T) {
 		}
 	}
 }
+
+// The repair times add up to the lost time of the table, however short they are. Only an incident without a length gets
+// half of the table's precision.
+func TestShortOutages(t *testing.T) {
+	for _, c := range []struct {
+		seconds []float64
+		hits    float64
+		want    float64 // the total length
+	}{
+		{[]float64{5, 11, 5}, 1, 21},
+		{[]float64{0.2, 0.4}, 1, 0.6},
+		{[]float64{300, 300}, 0.03, 600},
+		{[]float64{0, 0}, 1, 60},
+		{[]float64{0, 120}, 1, 150},
+		{[]float64{0, 120}, 0.1, 150},
+		{[]float64{0, 5, 11}, 1, 16.5},
+		{[]float64{0, 30, 90}, 1, 135},
+	} {
+		text := "start,seconds,hits,cause\n"
+		for k, length := range c.seconds {
+			text += fmt.Sprintf("%d,%g,%g%%,deploy\n", 1000*(k+1), length, 100*c.hits)
+		}
+		h, _ := Read("db.csv", []byte(text), Reading{})
+		n := float64(len(c.seconds))
+		o := Options{From: Origin, To: Origin.Add(oneDay)}
+		if f, _ := h.Fit(o); math.Abs(f.Components[0].Repair.Value*n/c.hits/c.want-1) > 1e-6 {
+			t.Errorf("%+v: the repair time is %v", c, f.Components[0].Repair)
+		}
+		o.Deploys = 100
+		if f, _ := h.Fit(o); math.Abs(f.Undo.Value*n/c.want-1) > 1e-6 {
+			t.Errorf("%+v: a rollback takes %v", c, f.Undo)
+		}
+	}
+}

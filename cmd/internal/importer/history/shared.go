@@ -166,7 +166,7 @@ func (f *Fit) fitGroup(log groupLog) Group {
 			uptime = max(uptime, c.Up)
 		}
 	}
-	repairs := repairTimes{precise: f.Monitored}
+	repairs := repairTimes{unseen: f.unseen}
 	for _, p := range log.parts {
 		p.guessed = false // a group has no range to narrow, and its members must keep their lost time
 		repairs.add(p.outage)
