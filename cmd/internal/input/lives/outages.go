@@ -24,14 +24,8 @@ var unitWords = []string{
 	"system",
 }
 
-// textWords can name a column of free text.
-var textWords = []string{
-	"message", "msg", "title", "summary", "description", "details", "text", "comment", "comments", "note", "notes",
-	"remarks", "error", "cause", "reason",
-}
-
-// checkOutages reports a table in which units recur after gaps that are far longer than most rows. datesOf returns the
-// zero time for a missing date, and span is the time from the first start to the last.
+// checkOutages reports a table in which units recur after gaps that are far longer than most rows, and a table of short
+// sightings. datesOf returns the zero time for a missing date, and span is the time from the first start to the last.
 func (t *Table) checkOutages(datesOf func(row int) (start, end time.Time), span time.Duration) {
 	isFarLonger := func(gap time.Duration) bool {
 		short := 0
@@ -46,37 +40,47 @@ func (t *Table) checkOutages(datesOf func(row int) (start, end time.Time), span 
 	if t.isChosen(installed) || !isFarLonger(span) { // The span bounds every gap, so a usual table is not read again.
 		return
 	}
-	ask := func(groups map[string][]int, unitFlag, evidence string) bool {
+	hasLongGaps := func(groups map[string][]int) bool {
 		gaps := gapsBetween(groups, datesOf)
-		if gaps == nil || !isFarLonger(gaps[len(gaps)/2]) {
-			return false
-		}
+		return gaps != nil && isFarLonger(gaps[len(gaps)/2])
+	}
+	ask := func(unitFlag, evidence string) {
 		end := cmp.Or(t.ends[1], t.ends[0])
 		t.errorf(model.Pos{File: t.File},
 			fmt.Sprintf("If each row is an outage, add `%s %s%s`. If each row is a life, add %s.",
 				history.ColumnFlag("start", t.header, installed.index), history.ColumnFlag("end", t.header, end.index),
 				unitFlag, t.flag("installed", installed)),
-			"The rows may be outages, and not lives. %s gaps that are far longer than the rows.", evidence)
-		return true
+			"The rows may be outages, and not lives. %s.", evidence)
 	}
-	units := t.unitColumns()
-	for _, index := range units {
-		unitFlag := " " + history.ColumnFlag("component", t.header, index)
-		if ask(t.rowsByValue(index), unitFlag, "The same "+quote(t.header[index])+" recurs, after") {
+	for _, index := range t.unitColumns() {
+		if hasLongGaps(t.rowsByValue(index)) {
+			ask(" "+history.ColumnFlag("component", t.header, index),
+				"The same "+quote(t.header[index])+" recurs, after gaps that are far longer than the rows")
 			return
 		}
 	}
-	mayNameUnits := func(index int) bool {
-		words := table.Words(t.header[index])
-		return hasAny(words, unitWords...) || !hasAny(words, textWords...)
+	if !t.isSighting() || t.unitID() != nil {
+		return
 	}
-	if t.isSighting() && !slices.ContainsFunc(units, mayNameUnits) { // All rows may be about one unit.
-		all := make([]int, len(t.lines))
-		for row := range all {
-			all[row] = row
-		}
-		ask(map[string][]int{"": all}, "", "They name no unit, and follow each other after")
+	// Any column whose values all differ may just number the sightings.
+	all := make([]int, len(t.lines))
+	for row := range all {
+		all[row] = row
 	}
+	switch {
+	case hasLongGaps(map[string][]int{"": all}):
+		ask("", "They follow each other after gaps that are far longer than the rows")
+	case isFarLonger(farLonger * time.Hour):
+		ask("", "Most of them last less than an hour")
+	}
+}
+
+// unitID returns the column with the role `id`, or nil. It is also nil for a plain `id`, which can number the outages.
+func (t *Table) unitID() *column {
+	if id := t.columns["id"]; id != nil && !slices.Equal(id.words, []string{"id"}) {
+		return id
+	}
+	return nil
 }
 
 // isSighting reports whether the rows start when something was "first seen". A header such as `installed` speaks of lives.
@@ -84,10 +88,10 @@ func (t *Table) isSighting() bool {
 	return strings.Join(t.columns["installed"].words, "") == "firstseen"
 }
 
-// unitColumns returns the indexes of the columns that may name the units. A plain `id` can also number the outages.
-// Only a sighting makes a column of unknown meaning suspect.
+// unitColumns returns the indexes of the columns that may name the units. Only a sighting makes a column of unknown
+// meaning suspect.
 func (t *Table) unitColumns() []int {
-	if id := t.columns["id"]; id != nil && !slices.Equal(id.words, []string{"id"}) {
+	if id := t.unitID(); id != nil {
 		return []int{id.index}
 	}
 	isSighting := t.isSighting()

@@ -22,9 +22,8 @@ func TestRecurringUnits(t *testing.T) {
 		{"node", "a", 5 * day, "node"},
 		{"node", "a", 6 * day, ""},
 		{"node", "a", 59 * day, ""},
-		{"node", "a#", time.Hour, ""},
-		{"node", "", time.Hour, ""},
-		{"node,site", "a#,north", time.Hour, ""},
+		{"node", "a#", 7 * day, ""},
+		{"node", "", 7 * day, ""},
 		{"id,host name,message", "#,a,text #", time.Hour, "host name"},
 		{"id", "a", time.Hour, "id"},
 		{"serial", "a", time.Hour, "serial"},
@@ -52,6 +51,10 @@ func TestRecurringUnits(t *testing.T) {
 
 // TestInstalledUnits checks that under the header `installed`, only a column that names units is suspect.
 func TestInstalledUnits(t *testing.T) {
+	if records, problems := scan("node,site,installed,removed,status|a,x,2025-01-01,2025-01-02,failed|" +
+		"b,x,2025-03-01,2025-03-02,failed").Read(Options{}); records == nil {
+		t.Errorf("different nodes give %v", problems)
+	}
 	for header, isSuspect := range map[string]bool{
 		"operator": false, "operator name": false, "component": false, "node": true, "name": true, "serial": true,
 	} {
@@ -65,8 +68,8 @@ func TestInstalledUnits(t *testing.T) {
 	}
 }
 
-// TestRowsWithoutUnits checks that sightings which name no unit are suspected of being the outages of one.
-func TestRowsWithoutUnits(t *testing.T) {
+// TestShortSightings checks that short sightings are suspected of being outages, unless each has a serial number.
+func TestShortSightings(t *testing.T) {
 	for _, c := range []struct {
 		header, row string // In a row, # is its month.
 		isSuspect   bool
@@ -77,8 +80,11 @@ func TestRowsWithoutUnits(t *testing.T) {
 		{"first_seen,last_seen,status", "2025-0#-01 10:00,2026-0#-01 10:00,failed", false},
 		{"message,first_seen,last_seen,status", "disk # is full,2025-0#-01 10:00,2025-0#-01 10:14,failed", true},
 		{"message,first_seen,last_seen,status", "worn out #,2025-0#-01 10:00,2026-0#-01 10:00,failed", false},
-		{"host description,first_seen,last_seen,status", "web #,2025-0#-01 10:00,2025-0#-01 10:14,failed", false},
-		{"pump,notes,first_seen,last_seen,status", "p#,leak #,2025-0#-01 10:00,2025-0#-01 10:14,failed", false},
+		{"host description,first_seen,last_seen,status", "web #,2025-0#-01 10:00,2025-0#-01 10:14,failed", true},
+		{"id,message,first_seen,last_seen,status", "#,timeout #,2025-0#-01 10:00,2025-0#-01 10:14,failed", true},
+		{"id,first_seen,last_seen,status", "#,2025-01-01 0#:00,2025-01-01 0#:20,failed", true},
+		{"id,first_seen,last_seen,status", "#,2025-01-01 0#:00,2025-01-02 0#:40,failed", false},
+		{"serial,notes,first_seen,last_seen,status", "p#,leak #,2025-0#-01 10:00,2025-0#-01 10:14,failed", false},
 		{"installed,removed,status", "2025-0#-01 10:00,2025-0#-01 10:14,failed", false},
 	} {
 		text := c.header + "\n"
