@@ -26,14 +26,25 @@ func isLatency(indicator *yaml.Node, names ...string) bool {
 		bucketMatcher.MatchString(allRequests.ReplaceAllString(allText(indicator), ""))
 }
 
+const (
+	comparingWords = `over|under|above|below|within|than`
+	longerUnits    = `ms|secs?|seconds?`
+)
+
 var (
 	// speedInName matches the words of a name that suggest a time limit.
 	speedInName = regexp.MustCompile(`\b(?:latenc(?:y|ies)|duration|slow\w*|fast(?:er)?|quick(?:ly)?|speed|delay|lag|apdex|` +
-		`ttfb|[fl]cp|responsive(?:ness)?|timel(?:y|iness)|p (?:50|75|9\d+)|\d+ (?:ms|s|secs?|seconds?)|` +
+		`ttfb|[fl]cp|responsive(?:ness)?|timel(?:y|iness)|p (?:50|75|9\d+)|` +
 		`(?:load|loading|response|processing|render|wait|request) ?times?|time to)\b`)
+	// limitInName matches a time in a name as it is written. A number at the end of a word belongs to that word, as in `k8s`
+	// and `v2-s3`, unless the word compares or a longer unit follows at once.
+	limitInName = regexp.MustCompile(`(?i:(?:^|[^a-z\d]|` + comparingWords + `)\d+[-_ .]?(?:s|` + longerUnits + `)|` +
+		`\d(?:` + longerUnits + `))(?:[^a-z\d]|$)`)
+	// timeInWords matches the words of such a time.
+	timeInWords = regexp.MustCompile(`\d (?:s|` + longerUnits + `) `)
 	// speedInMetric matches the words of a metric that counts slow or fast requests, or that adds up their times.
 	speedInMetric = regexp.MustCompile(`\b(?:slow(?:er)?|fast(?:er)?|apdex|\d+ (?:ms|millis\w*)|` +
-		`(?:over|under|above|below|within|than) \d+ (?:s|secs?|seconds?)|(?:latency|duration|ms|\w*seconds) sum)\b`)
+		`(?:` + comparingWords + `) \d+ (?:s|secs?|seconds?)|(?:latency|duration|ms|\w*seconds) sum)\b`)
 	// histogramEnd matches the last word of a histogram of times, or of its series that counts all requests.
 	histogramEnd = regexp.MustCompile(`\b(?:latency|ms|us|ns|millis|secs?|\w*seconds|histogram|count|bucket) $`)
 	// speedInLabel matches the words of a label that sorts requests by their times.
@@ -91,12 +102,14 @@ func (s *SLO) findTimeLimit(indicator *yaml.Node, description string, otherNames
 		return speedInMetric.MatchString(words) || strings.Contains(words, " latency ") && !histogramEnd.MatchString(words)
 	}
 	selectsSpeed := func(matcher []string) bool { return speedInLabel.MatchString(s.wordsOf(matcher[1])) }
+	names := strings.Join(append(otherNames, s.Name), " ")
+	words := s.wordsOf(names)
 	switch {
 	case bucketMatcher.MatchString(query), thresholdQuery.MatchString(query),
 		slices.ContainsFunc(identifier.FindAllString(labelValue.ReplaceAllString(query, " "), -1), measuresSpeed),
 		slices.ContainsFunc(labelMatcher.FindAllStringSubmatch(query, -1), selectsSpeed):
 		s.timeHint = "indicator"
-	case speedInName.MatchString(s.wordsOf(strings.Join(append(otherNames, s.Name), " "))):
+	case speedInName.MatchString(words), timeInWords.MatchString(words) && limitInName.MatchString(names):
 		s.timeHint = "name"
 	}
 	description = verbWithDown.ReplaceAllString(description, "_")
