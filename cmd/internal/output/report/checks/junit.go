@@ -2,6 +2,7 @@ package checks
 
 import (
 	"encoding/xml"
+	"fmt"
 	"slices"
 	"strings"
 	"unicode"
@@ -51,8 +52,10 @@ type (
 // JUnit returns the result of the check as a JUnit XML document.
 func (c *Checks) JUnit() string {
 	all := junitSuites{Name: "nines"}
+	seen := map[[2]string]int{}
 	for i := range c.Reports {
 		s := c.Reports[i].junitSuite()
+		s.numberRepeats(seen)
 		all.Tests += s.Tests
 		all.Failures += s.Failures
 		all.Errors += s.Errors
@@ -80,8 +83,17 @@ func (c *Check) junitSuite() junitSuite {
 	if c.File != "-" { // "-" is the standard input
 		s.File = safe.Text(c.File)
 	}
+	uses := map[string]int{}
 	for i := range c.Requirements {
-		s.add(newJUnitCase(&c.Requirements[i], s.Name))
+		uses[c.Requirements[i].DisplayText()]++
+	}
+	for i := range c.Requirements {
+		r := &c.Requirements[i]
+		test := newJUnitCase(r, s.Name)
+		if uses[test.Name] > 1 && r.SLO != "" {
+			test.Name += " (" + safe.Text(r.SLO) + ")"
+		}
+		s.add(test)
 	}
 	var warnings []string
 	for _, d := range c.Diagnostics {
@@ -122,6 +134,18 @@ func newJUnitCase(r *report.Requirement, suite string) junitCase {
 		test.Out = safe.Text(r.Measured)
 	}
 	return test
+}
+
+// numberRepeats adds a number to the name of each case that is already in seen, which counts the cases by class and
+// name. Of the tests with one name, GitLab shows only the first.
+func (s *junitSuite) numberRepeats(seen map[[2]string]int) {
+	for i, c := range s.Cases {
+		key := [2]string{c.Class, c.Name}
+		seen[key]++
+		if seen[key] > 1 {
+			s.Cases[i].Name += fmt.Sprintf(" #%d", seen[key])
+		}
+	}
 }
 
 // add appends a test case to the suite and updates its counts.

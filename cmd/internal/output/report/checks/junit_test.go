@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/output/report"
 	"nines/model"
 )
 
@@ -48,6 +49,27 @@ func TestJUnit(t *testing.T) {
 			t.Errorf("strict %v: %d tests, %d failures, %d errors; it says %d, %d, %d",
 				strict, tests, failures, errors, suites.Tests, suites.Failures, suites.Errors)
 		}
+	}
+}
+
+// Each test has a name of its own, and a name that is unique anyway gets no addition.
+func TestJUnitNames(t *testing.T) {
+	var c Check
+	for _, r := range [][2]string{{"a", "only"}, {"b", ""}, {"b", "orders"}, {"b", "pages"}, {"b", "pages"}, {"b", ""}} {
+		c.Requirements = append(c.Requirements, report.Requirement{Text: r[0], SLO: r[1], Status: model.Pass})
+	}
+	c.Diagnostics = []model.Diagnostic{{Summary: "Wrong."}, {Summary: "Wrong."}}
+	var suites junitSuites
+	if err := xml.Unmarshal([]byte(New([]Check{c}, nil).JUnit()), &suites); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, test := range suites.Suites[0].Cases {
+		got = append(got, test.Name)
+	}
+	want := []string{"a", "b", "b (orders)", "b (pages)", "b (pages) #2", "b #2", "Wrong.", "Wrong. #2"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
