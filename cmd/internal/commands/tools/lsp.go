@@ -15,7 +15,7 @@ import (
 
 // LSPCommand defines `nines lsp`.
 func LSPCommand(p *cli.Program) *cobra.Command {
-	return &cobra.Command{
+	c := &cobra.Command{
 		Use:   "lsp",
 		Short: "Run the language server for your editor",
 		Long: `Run the language server. It shows errors as you type, completes and renames
@@ -36,6 +36,8 @@ repository, in docs/how-to/editor.md.`,
 			return err
 		},
 	}
+	c.Flags().Bool("stdio", false, "has no effect; some editors always add it")
+	return c
 }
 
 // newFileOpener returns a function that reads the files that `use` statements refer to. Each new function starts with
