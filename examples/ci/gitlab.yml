@@ -16,8 +16,10 @@ nines:
     - export PATH="$BIN:$PATH"
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH # GitLab shows findings only if the target branch has a report too
   script:
     - nines check $MODEL --scenario all --exit-zero -o junit:nines.xml -o gitlab:nines.json
+    - if [ -z "$CI_MERGE_REQUEST_DIFF_BASE_SHA" ]; then exit 0; fi
     - git cat-file -e ${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA} || git fetch origin ${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
     # Code 2 means that the old version has errors. The new one must then meet all its requirements.
     - nines diff --against ${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA} $MODEL --fail-if 'requirement fails' --fail-if 'requirement worsens' || { code=$?; [ $code = 2 ] || exit $code; nines check $MODEL; }
