@@ -271,6 +271,9 @@ func valueOf(late model.Estimate, inputs []model.Value) model.Value {
 			v.Runs = max(v.Runs, input.Runs)
 		}
 	}
+	if v.Method == model.Approximate {
+		v.Note = cmp.Or(v.Note, "the share of slow requests is calculated from a lower and an upper bound")
+	}
 	if v.Bounded {
 		late.Low *= 1 - rounding
 		late.High = clamp(late.High * (1 + rounding))
