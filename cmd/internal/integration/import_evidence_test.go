@@ -65,6 +65,20 @@ func TestEvidence(t *testing.T) {
 	}
 }
 
+// The input to measure first is a param only if its range matters.
+func TestMeasureFirst(t *testing.T) {
+	for replicas, want := range map[int]string{1: "Measure `swap` first", 4: "Measure the failures of `site` first"} {
+		_, stdout, _ := run("eval", reportModel(t, fmt.Sprintf(`param swap = 1h (20m to 3h) # [guess]
+domain site { fails every 3y repair 2h } # [guess]
+component host in site { fails every 90d repair swap }
+service shop { runs host x %d }
+`, replicas)))
+		if !strings.Contains(stdout, want) {
+			t.Errorf("the output lacks %q:\n%s", want, stdout)
+		}
+	}
+}
+
 // TestUpdateOfBareSLA updates a model in which an earlier release wrote the SLA of S3 as its availability.
 func TestUpdateOfBareSLA(t *testing.T) {
 	root := bucketRoot(t, true /* direct */)
