@@ -2,6 +2,7 @@ package history
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +11,7 @@ import (
 
 	"nines/cmd/internal/importer/table"
 	"nines/cmd/internal/words/lists"
+	"nines/model"
 )
 
 // This file handles the optional ends in a table of request counts.
@@ -20,7 +22,14 @@ type countEnd struct {
 	time time.Time
 }
 
-// possibleEnd is the role of a column whose name is not a known one for ends, but has one of endWords, as in `end_ts`.
+// endNames are the known names for the column of the ends, apart from "end".
+var endNames = append([]string{
+	"end time", "end date", "end timestamp", "end utc", "end at", "ended", "ended at",
+	"window end", "period end", "interval end", "bucket end", "Ende", "Endzeit", "fin",
+	"stop", "stop time", "finish", "until", "till", "bis", "to",
+}, requiredIncidentColumn("end").Others...)
+
+// possibleEnd is the role of a column whose name has one of endWords. That can be the end of anything, such as a query.
 const possibleEnd = "possible end"
 
 var endWords = []string{
@@ -28,67 +37,137 @@ var endWords = []string{
 	"until", "till", "to", "through", "ende", "bis", "fin",
 }
 
-func hasEndWord(words []string) bool {
-	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(endWords, word) })
+func hasEndWord(words []string) bool { return hasAny(words, endWords) }
+
+// isEndWithTime reports whether a name adds only words for a time to a known one, as `end_ts` does.
+func isEndWithTime(name string) bool {
+	timeWords := []string{"time", "timestamp", "ts", "date", "datetime", "at", "utc", "unix", "epoch"}
+	rest := lists.Filter(table.Words(name), func(word string) bool { return !slices.Contains(timeWords, word) })
+	return len(rest) == 1 && (rest[0] == "end" || slices.Contains(endNames, rest[0]))
 }
 
 // An endColumn is a column that may hold the ends of the rows.
 type endColumn struct {
+	name        string
 	index       int // in the header
 	isCalledEnd bool
-	ends        map[int32]*countEnd // by the line of the row
+	isDoubtful  bool        // the name does not say that it is the row that ends
+	ends        []*countEnd // by row, in the order of the table; nil for an empty cell
 }
 
 // endColumnsOf returns the columns of a table that may hold ends, with the likeliest first.
-func endColumnsOf(cells *table.Row) (found []endColumn) {
+func endColumnsOf(cells *table.Row) []endColumn {
 	header, _ := cells.All()
 	known := cells.Indexes("end")
+	var likely, doubtful []endColumn
 	for _, i := range lists.Unique(slices.Concat(known, cells.Indexes(possibleEnd))) {
-		isCalledEnd := slices.Contains(known, i) && slices.Contains(table.Words(header[i]), "end")
-		found = append(found, endColumn{index: i, isCalledEnd: isCalledEnd, ends: map[int32]*countEnd{}})
+		isKnown := slices.Contains(known, i)
+		c := endColumn{
+			name:        header[i],
+			index:       i,
+			isCalledEnd: isKnown && slices.Contains(table.Words(header[i]), "end"),
+			isDoubtful:  !isKnown && !isEndWithTime(header[i]),
+		}
+		if c.isDoubtful {
+			doubtful = append(doubtful, c)
+		} else {
+			likely = append(likely, c)
+		}
 	}
-	return found
+	return append(likely, doubtful...)
 }
 
-// addEnds adds the cells of the row on a line to r.endColumns.
-func (r *seriesReader) addEnds(cells *table.Row, line int32) {
+// addEnds adds the cells of a row to r.endColumns.
+func (r *seriesReader) addEnds(cells *table.Row) {
 	if len(r.counts) == 0 {
 		r.endColumns = endColumnsOf(cells)
 	}
 	_, texts := cells.All()
-	for _, c := range r.endColumns {
-		if c.index >= len(texts) {
-			continue
+	for k := range r.endColumns {
+		c := &r.endColumns[k]
+		var end *countEnd
+		if c.index < len(texts) {
+			if text := norm.NFKC.String(texts[c.index]); !IsNull(text) && !isOpenEnd(text) {
+				end = &countEnd{cell: cell{text: text, at: cells.AtIndex(c.index)}}
+			}
 		}
-		if end := norm.NFKC.String(texts[c.index]); !IsNull(end) && !isOpenEnd(end) {
-			c.ends[line] = &countEnd{cell: cell{text: end, at: cells.AtIndex(c.index)}}
-		}
+		c.ends = append(c.ends, end)
 	}
 }
 
-// holdsEnds reports whether c has the ends of the rows. A column that is not called "end" must show that by its values:
+// chooseEnds gives the rows the ends in the likeliest column that holds times. The rows must not be sorted yet.
+func (r *seriesReader) chooseEnds() {
+	k := slices.IndexFunc(r.endColumns, r.holdsTimes)
+	if k < 0 {
+		return
+	}
+	r.endColumn = &r.endColumns[k]
+	for i, end := range r.endColumn.ends {
+		r.counts[i].end = end
+	}
+}
+
+// holdsTimes reports whether c has a time for each row. A column that is not called "end" must show that by its values:
 // `to` can name a callee, `completed` can be a count, and InfluxDB's `_stop` repeats the end of the whole query.
-func (r *seriesReader) holdsEnds(c endColumn) bool {
-	if len(c.ends) == 0 || c.isCalledEnd {
-		return len(c.ends) > 0
+func (r *seriesReader) holdsTimes(c endColumn) bool {
+	ends := lists.Filter(c.ends, func(e *countEnd) bool { return e != nil })
+	if len(ends) == 0 || c.isCalledEnd {
+		return len(ends) > 0
 	}
-	isNumber := countPattern().MatchString
-	last := ""
-	hasTime, varies := false, len(c.ends) == 1
-	for i := len(r.counts) - 1; i >= 0 && !(hasTime && varies); i-- {
-		e, start := c.ends[r.counts[i].line], r.counts[i].texts[timeColumn]
-		switch {
-		case e == nil:
+	varies := len(ends) == 1 || slices.ContainsFunc(ends, func(e *countEnd) bool { return e.text != ends[0].text })
+	isTime := func(e *countEnd) bool { return !isDigits(e.text) && (IsDate(e.text) || timeOnly().MatchString(e.text)) }
+	return varies && (r.numbersAreTimes(c) || slices.ContainsFunc(ends, isTime))
+}
+
+// numbersAreTimes reports whether the numbers in c follow the times of their rows, as a count or a latency does not. As
+// ends, they must give rows that are all equally long, or that roughly fit into the table's period together.
+func (r *seriesReader) numbersAreTimes(c endColumn) bool {
+	const mostOverlap = 1.5 // the total length of the rows, relative to the period; chosen, not derived
+	first, last := math.Inf(1), math.Inf(-1)
+	shortest, longest := math.Inf(1), math.Inf(-1)
+	sum, size := 0.0, 0.0 // of the lengths, with and without their signs
+	isNumber := func(text string) bool { return isDigits(text) || countPattern().MatchString(text) }
+	for i, e := range c.ends {
+		when := r.counts[i].texts[timeColumn]
+		if e == nil || !isNumber(e.text) || !isNumber(when) {
 			continue
-		case !isNumber(e.text):
-			hasTime = hasTime || IsDate(e.text) || timeOnly().MatchString(e.text)
-		case last == "": // In the first rows, even a count can exceed a time in seconds.
-			hasTime = isNumber(start) && parseNumber(e.text, r.decimalMark) >= parseNumber(start, r.decimalMark)
 		}
-		last = cmp.Or(last, e.text)
-		varies = varies || e.text != last
+		start, end := r.number(when), r.number(e.text)
+		first, last = min(first, start), max(last, end)
+		shortest, longest = min(shortest, end-start), max(longest, end-start)
+		sum += end - start
+		size += math.Abs(end - start)
 	}
-	return hasTime && varies
+	return sum > 0 && (shortest == longest || size <= mostOverlap*(last-first))
+}
+
+// dropDoubtfulEnds ignores a doubtful column with a warning, unless half of its rows end where the next one begins.
+func (r *seriesReader) dropDoubtfulEnds() {
+	if r.endColumn == nil || !r.endColumn.isDoubtful {
+		return
+	}
+	tick := r.inclusiveTick()
+	var apart *countEnd // the first one
+	lead := 0           // of the rows that meet the next over the others
+	for i, w := range r.counts[:len(r.counts)-1] {
+		switch {
+		case w.end == nil:
+		case isJitter(r.counts[i+1].time.Sub(w.end.time.Add(tick)).Abs(), w.end.time.Add(tick).Sub(w.time)):
+			lead++
+		default:
+			lead--
+			apart = cmp.Or(apart, w.end)
+		}
+	}
+	if lead >= 0 {
+		return
+	}
+	r.Report(model.Warning, "W150", apart.at, "If the rows end at these times, name the column `end`. Otherwise delete it.",
+		"Each row lasts until the next one, although the column %s may hold its end.", quote(r.endColumn.name))
+	r.endColumn = nil
+	for i := range r.counts {
+		r.counts[i].end = nil
+	}
 }
 
 // isJitter reports whether a row of some length overlaps the next one only as far as an imprecise clock explains. The
@@ -100,9 +179,9 @@ func isJitter(overlap, length time.Duration) bool {
 // applyEnds gives the samples the ends of their rows. It reports rows that overlap by more than jitter, or that last no time.
 func (r *seriesReader) applyEnds(s *Series) {
 	tick := r.inclusiveTick()
-	for i := 0; i < len(r.counts) && len(r.ends) > 0 && !r.Full(); i++ {
+	for i := 0; i < len(r.counts) && !r.Full(); i++ {
 		w := &r.counts[i]
-		e := r.ends[w.line]
+		e := w.end
 		if e == nil {
 			continue
 		}
@@ -127,8 +206,8 @@ func (r *seriesReader) applyEnds(s *Series) {
 func (r *seriesReader) inclusiveTick() time.Duration {
 	var closest *countEnd
 	var tick time.Duration
-	for i := 1; i < len(r.counts) && len(r.ends) > 0; i++ {
-		if e := r.ends[r.counts[i-1].line]; e != nil && (closest == nil || r.counts[i].time.Sub(e.time) < tick) {
+	for i := 1; i < len(r.counts); i++ {
+		if e := r.counts[i-1].end; e != nil && (closest == nil || r.counts[i].time.Sub(e.time) < tick) {
 			closest = e
 			tick = r.counts[i].time.Sub(e.time)
 		}

@@ -3,6 +3,7 @@ package history
 import (
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"reflect"
 	"slices"
 	"strings"
@@ -114,8 +115,8 @@ func TestColumnOfEnds(t *testing.T) {
 		{"window_end", "10:10", "10:40", 600},
 		{"time_end", "2026-03-14 10:10", "2026-03-14 10:40", 600},
 		{"end_ts", "2026-03-14 10:10", "2026-03-14 10:40", 600},
-		{"finished_at", "2026-03-14 10:10", "2026-03-14 10:40", 600},
-		{"sampleEndUTC", "10:10", "10:40", 600},
+		{"endUTC", "10:10", "10:40", 600},
+		{"query_end,stop_ts", "10:01,10:10", "10:31,10:40", 600},
 		{"to_time", "10:10", "10:40", 600},
 		{"closed_at", "10:10", "10:40", 600},
 		{"front_end,end_time", "web,10:10", "app,10:40", 600},
@@ -139,9 +140,105 @@ func TestColumnOfEnds(t *testing.T) {
 // TestNumbersAsEnds checks that numbers beside Unix times are ends only if they are later.
 func TestNumbersAsEnds(t *testing.T) {
 	for ends, want := range map[[2]int]float64{{1773500410, 1773500470}: 10, {250, 310}: 60} {
-		text := fmt.Sprintf("time,completed,total,failed\n1773500400,%d,9,1\n1773500460,%d,9,1\n", ends[0], ends[1])
+		text := fmt.Sprintf("time,to,total,failed\n1773500400,%d,9,1\n1773500460,%d,9,1\n", ends[0], ends[1])
 		if s, problems := ReadSeries("sli.csv", []byte(text), Reading{}); problems != nil || s.Samples[0].End != want {
 			t.Errorf("%v gives %+v %v", ends, s, problems)
+		}
+	}
+}
+
+// countTable returns request counts with a row every 10 seconds from first, and the given columns after the time.
+func countTable(header string, first, rows int, cells func(k, start int) string) []byte {
+	text := []byte("time," + header + "\n")
+	for k := range rows {
+		text = fmt.Appendf(text, "%d,%s\n", first+10*k, cells(k, first+10*k))
+	}
+	return text
+}
+
+// A column of counts or latencies changes nothing, whatever its name and the length of the table.
+func TestMeasurementsAreNoEnds(t *testing.T) {
+	for _, name := range []string{"completed", "end_to_end_ms", "finished", "closed", "resolved", "to"} {
+		for _, first := range []int{0, 1773500400} {
+			for _, rows := range []int{2, 30, 100, 500} {
+				text := countTable(name+",total,failed", first, rows, func(k, _ int) string { return fmt.Sprint(500+k*37%23, ",9,1") })
+				s, problems := ReadSeries("sli.csv", text, Reading{})
+				if problems != nil || slices.ContainsFunc(s.Samples, func(x Sample) bool { return x.End-x.Start != 10 }) {
+					t.Errorf("%s from %d in %d rows: %v", name, first, rows, problems)
+				}
+			}
+		}
+	}
+}
+
+// Times under a name that could be the end of anything are ends only if the rows meet. Otherwise they get a warning.
+func TestDoubtfulEnds(t *testing.T) {
+	for _, c := range []struct {
+		name          string
+		length, first int // of the other rows, and of the first
+		want          float64
+		code          string
+	}{
+		{"slot_end", 10, 4, 4, ""},
+		{"finished_at", 9, 3, 4, ""},
+		{"slot_end", 3, 3, 10, "W150"},
+		{"query_finished", 3, 10, 10, "W150"},
+		{"query_finished", 300, 300, 10, "W150"},
+		{"end_ts", 3, 3, 3, ""},
+		{"to", 300, 300, 0, "E154"},
+	} {
+		text := countTable(c.name+",total,failed", 0, 5, func(k, start int) string {
+			if k == 0 {
+				return fmt.Sprint(c.first, ",9,1")
+			}
+			return fmt.Sprint(start+c.length, ",9,1")
+		})
+		s, problems := ReadSeries("sli.csv", text, Reading{})
+		if (problems == nil) != (c.code == "") || problems != nil && problems[0].Code != c.code || s != nil && s.Samples[0].End != c.want {
+			t.Errorf("%+v gives %+v %v", c, s, problems)
+		}
+	}
+}
+
+// Counts per interval get no warning, even if the load rises. Their running totals get one, also after a restart.
+func TestRunningTotals(t *testing.T) {
+	const rows = 40
+	for seed := range uint64(30) {
+		random := rand.New(rand.NewPCG(seed, 205))
+		var plain, running [rows][2]int
+		outage, restart := 1+random.IntN(rows/2), rows-5+random.IntN(10)
+		for k := range plain {
+			total := []int{400, 400 + 10*k, 100 + random.IntN(900)}[seed%3]
+			plain[k] = [2]int{total, random.IntN(2) * int(seed%2)}
+			if k == outage {
+				plain[k][1] = total
+			}
+			running[k] = plain[k]
+			if k > 0 && k != restart {
+				running[k] = [2]int{running[k-1][0] + total, running[k-1][1] + plain[k][1]}
+			}
+		}
+		for want, counts := range [][rows][2]int{plain, running} {
+			text := countTable("total,failed", 0, rows, func(k, _ int) string { return fmt.Sprint(counts[k][0], ",", counts[k][1]) })
+			if s, problems := ReadSeries("sli.csv", text, Reading{}); s == nil || len(problems) != want {
+				t.Errorf("%s\ngot %v, want %d warnings", text, problems, want)
+			}
+		}
+	}
+}
+
+// Whichever form unknown columns are taken for, the error names the columns of all forms.
+func TestObservedFormsInHelp(t *testing.T) {
+	for _, header := range []string{"time,error ratio", "timestamp,type,sent,lost", "when,sent", "start,errors"} {
+		text := []byte(header + "\n0,1\n")
+		_, problems := ReadOutages("sli.csv", text, Reading{})
+		if IsSeries(text) {
+			_, problems = ReadSeries("sli.csv", text, Reading{})
+		}
+		for _, want := range []string{"`time`, `total` and `failed`", "`start`, and `end`"} {
+			if len(problems) != 1 || !strings.Contains(problems[0].Help, want) {
+				t.Errorf("%s: got %+v, want %s", header, problems, want)
+			}
 		}
 	}
 }
