@@ -20,6 +20,14 @@ func (t *Text) secondDomainEdits(site model.Pos, groups, singles []model.Pos) (e
 	if !ok || name == nil || site.File != t.name {
 		return nil
 	}
+	hasSetting := func(place model.Pos) bool {
+		return slices.ContainsFunc([]model.Change{model.OneMore, model.SpreadOut}, func(change model.Change) bool {
+			return t.importedEdits(change, []model.Pos{place}) != nil || t.isReplaced(change, place)
+		})
+	}
+	if domain.Size != nil && slices.ContainsFunc(slices.Concat(groups, singles), hasSetting) { // Settings say it better.
+		return nil
+	}
 	// The usual edits for a second replica use a twin of its domain, if there is one. So they are taken from a copy of
 	// the text that ends with the twin, in which all else has the same position.
 	text := t.files[t.name]

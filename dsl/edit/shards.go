@@ -11,11 +11,11 @@ import (
 // stay in its failure domain. The result is nil unless n has the form `all of shard x 20`.
 func (t *Text) copyEach(n syntax.Node) []model.Edit {
 	m, ok := n.(*syntax.Members)
-	if !ok || m.Word != "all" || m.Size == nil {
+	if !ok || m.Word != "all" || m.Form == syntax.Every || m.Size == nil { // Without `all of`, the need may be an oversight.
 		return nil
 	}
 	shard, ok := t.declarationOf(m.Part).(*syntax.Component)
-	if !ok {
+	if !ok || syntax.Typed(shard) == "external" {
 		return nil
 	}
 	name := t.unusedName(shard.Name.Text+"-pair", t.resolve(m.Part))

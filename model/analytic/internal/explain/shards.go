@@ -26,6 +26,9 @@ func (p *proposer) shardFixes(t model.Target) (fixes []model.Improvement) {
 	groups = slices.DeleteFunc(groups, func(members []int) bool { return len(members) < 2 })
 	for _, copies := range lists.Group(groups, func(members []int) model.Pos { return p.sys.Parts[members[0]].Pos }) {
 		first := &p.sys.Parts[copies[0][0]]
+		if model.IsHosted(first.Name, first.Title) || first.Modes != nil && !first.Automaton.Repairable() { // It is no shard.
+			continue
+		}
 		fix := model.Improvement{Parts: len(copies[0]), Change: model.CopyEach, Affects: partEvents(p.sys, slices.Concat(copies...))}
 		fix.Subject = fix.Affects[0]
 		fix.Subject.Name = model.Unindexed(first.Name)
