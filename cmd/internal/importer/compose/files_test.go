@@ -12,6 +12,7 @@ func TestMerging(t *testing.T) {
 	type files = map[string]string
 	for name, c := range map[string]struct {
 		main, want string
+		title      string // the top-level setting that precedes want
 		others     files
 	}{
 		"order of COMPOSE_FILE": {main: web("scale: 2"), want: "scale: 2",
@@ -40,6 +41,12 @@ func TestMerging(t *testing.T) {
 			others: files{override: web("build: {target: prod}"), "app/Dockerfile": "ENV X_HOST=a"}},
 		"mounts": {main: web("volumes: ['./a.conf:/etc/x.conf:ro']"),
 			others: files{override: web("volumes: ['./b.conf:/etc/x.conf']"), "a.conf": "proxy_pass http://a;", "b.conf": ""}},
+		"project name": {main: "name: b\n" + web("environment: {X_HOST: $COMPOSE_PROJECT_NAME}"), want: "environment: {X_HOST: a}",
+			others: files{override: "name: ${N:-a}"}, title: "name: a"},
+		"project name in .env": {main: "name: b\n" + web("environment: {X_HOST: $COMPOSE_PROJECT_NAME}"),
+			want: "environment: {X_HOST: a}", others: files{".env": "COMPOSE_PROJECT_NAME=a"}, title: "name: b"},
+		"project name in an include": {main: "name: a\ninclude: [x.yaml]", want: "environment: {X_HOST: a}",
+			others: files{"x.yaml": "name: b\n" + web("environment: {X_HOST: $COMPOSE_PROJECT_NAME}")}, title: "name: a"},
 		"null command": {main: web("command: --url=http://a"), others: files{override: web("command: null")}},
 		"depends_on": {main: web("depends_on: {a: {required: false, condition: service_completed_successfully}}"),
 			want:   "depends_on: {a: {required: false}}",
@@ -50,7 +57,7 @@ func TestMerging(t *testing.T) {
 		for file, text := range c.others {
 			archive.WriteString("-- " + file + " --\n" + text + "\n")
 		}
-		if got, want := summary(decode(archive.String())), summary(decode(web(c.want))); got != want {
+		if got, want := summary(decode(archive.String())), summary(decode(c.title+"\n"+web(c.want))); got != want {
 			t.Errorf("%s: got\n%swant\n%s", name, got, want)
 		}
 	}
