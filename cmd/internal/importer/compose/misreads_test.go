@@ -95,10 +95,10 @@ mail.host: smtp
 `, want: `
 web x1
   db by app.yml
-  smtp by app.yml, optional? found in app.yml, which 2 services share
+  smtp by app.yml? found in app.yml, which 2 services share
 worker x1
   db by app.yml
-  smtp by app.yml, optional? found in app.yml, which 2 services share
+  smtp by app.yml? found in app.yml, which 2 services share
 db x1
 smtp x1`},
 		{name: "unreadable files", archive: `

@@ -18,7 +18,7 @@ var managedServices = []struct{ suffix, label, title string }{
 	{".amazonaws.com", "sqs", "Amazon SQS"},
 	{".amazonaws.com", "sns", "Amazon SNS"},
 	{".amazonaws.com", "s3", "Amazon S3"},
-	{".amazonaws.com", "email-smtp", "Amazon SES"},
+	{".amazonaws.com", "email-smtp", amazonSES},
 	{".amazonaws.com", "kinesis", "Amazon Kinesis"},
 	{".amazonaws.com", "memorydb", "Amazon MemoryDB"},
 	{".database.windows.net", "", "Azure SQL Database"},

@@ -25,6 +25,7 @@ type Software struct {
 	Pooler    bool      // it forwards requests to a data store
 	Agreement Agreement // how its replicas work together
 	Optional  bool      // its callers can do without it, as with feature flags or a mail relay
+	Mail      bool      // it is a mail relay
 	LeftOut   string    // why no user request needs it, as in LeftOut.Why; "" if requests may need it
 }
 
@@ -140,7 +141,7 @@ var knownSoftware = func() map[string]Software {
 	add(Software{Title: "Keycloak"}, "keycloak")
 	add(Software{Optional: true}, `flagd unleash unleash-server flipt growthbook
 		feature-flags feature-flag featureflags`)
-	add(Software{Optional: true}, "smtp smtp-relay mail-relay postfix postfix-relay exim exim4 exim-relay")
+	add(mailRelay, "smtp smtp-relay mail-relay postfix postfix-relay exim exim4 exim-relay")
 
 	add(Software{LeftOut: Telemetry}, `
 		otel-collector otelcol otelcol-contrib opentelemetry-collector opentelemetry-collector-contrib

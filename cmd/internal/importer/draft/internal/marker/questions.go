@@ -30,6 +30,7 @@ const (
 	AboutHost         Topic = "host"         // whether requests need a host that the files do not define
 	AboutCall         Topic = "call"         // whether an unconfirmed call is a hard dependency
 	AboutCache        Topic = "cache"        // whether a cache is a hard dependency
+	AboutMail         Topic = "mail"         // whether a service that may only send mail is a hard dependency
 	AboutAvailability Topic = "availability" // how available a placeholder is
 	AboutAssumption   Topic = "assumption"   // whether an assumption is right
 )

@@ -1,0 +1,84 @@
+package draft_test
+
+import (
+	"testing"
+
+	"nines/cmd/internal/importer/draft"
+	"nines/cmd/internal/importer/topology"
+)
+
+const mailQuestion = "[question: mail, "
+
+// callingOut returns a system in which the caller has one call.
+func callingOut(platform topology.Platform, caller string, callee topology.Service) *topology.Topology {
+	call := topology.Call{To: callee.Name}
+	if platform == topology.Unknown {
+		call.Seen = 3
+	}
+	return &topology.Topology{
+		Platform: platform,
+		Services: []topology.Service{{Name: caller, Instances: 1, Calls: []topology.Call{call}}, callee},
+	}
+}
+
+// TestOptionalOnAllPlatforms checks that the same callee gets the same strength, whatever the files are.
+func TestOptionalOnAllPlatforms(t *testing.T) {
+	postfix := topology.Service{Name: "out", Software: topology.SoftwareOf("out", "example/postfix")}
+	for _, c := range []struct {
+		caller string
+		callee topology.Service
+		checks []string
+	}{
+		{"web", postfix, []string{"optional out", "!" + mailQuestion}},
+		{"web", topology.Service{Name: "smtp"}, []string{"optional smtp", "!" + mailQuestion}},
+		{"web", topology.Service{Name: "out", Title: "Amazon SES", External: true}, []string{"optional out"}},
+		{"web", topology.Service{Name: "out", Host: "smtp.sendgrid.net:587", External: true}, []string{"optional out"}},
+		{"web", topology.Service{Name: "out", Host: "notsendgrid.net", External: true}, []string{"needs out"}},
+		{"web", topology.Service{Name: "smtp", Software: topology.SoftwareOf("smtp", "redis")}, []string{"needs smtp"}},
+		{"web", topology.Service{Name: "emailservice"}, []string{"needs emailservice", mailQuestion + "emailservice]"}},
+		{"web", topology.Service{Name: "mail-db"}, []string{"needs mail-db", "!" + mailQuestion}},
+		{"web", topology.Service{Name: "thumbnail"}, []string{"needs thumbnail", "!" + mailQuestion}},
+		{"haproxy", postfix, []string{"needs out", mailQuestion + "out]"}},
+		{"haproxy", topology.Service{Name: "smtp"}, []string{"needs smtp"}},
+		{"haproxy", topology.Service{Name: "flagd"}, []string{"optional flagd"}},
+	} {
+		for platform := range topology.Catalogue + 1 {
+			top := callingOut(platform, c.caller, c.callee)
+			text := draft.New(top)
+			if updated := settledUpdate(t, text, top, c.checks...); string(updated) != string(text) {
+				t.Errorf("the same files change\n%s\nto\n%s", text, updated)
+			}
+		}
+	}
+	measured := callingOut(topology.Unknown, "web", postfix)
+	measured.Monitored = true
+	measured.Services[0].Calls[0].Hits = 1
+	checkModel(t, draft.New(measured), nil, []string{"needs out"})
+}
+
+// TestOptionalIsCorrected updates drafts in which only the name of the callee decided, as in releases up to 1.9.
+func TestOptionalIsCorrected(t *testing.T) {
+	plain := topology.Service{Name: "out"}
+	relay := topology.Service{Name: "out", Software: topology.SoftwareOf("", "postfix")}
+	smtp := topology.Service{Name: "smtp"}
+	for _, platform := range []topology.Platform{topology.Kubernetes, topology.Compose, topology.Unknown} {
+		stored, now := draft.New(callingOut(platform, "web", plain)), callingOut(platform, "web", relay)
+		corrected := settledUpdate(t, stored, now, "web now has `optional out` (was `needs out`)", "!by hand")
+		settledUpdate(t, editedModel(t, corrected, "optional out", "needs out"), now, "needs out", "!now has")
+		settledUpdate(t, editedModel(t, stored, "needs out", "needs out hits 5%"), now, "needs out hits 5%", "!now has")
+
+		now = callingOut(platform, "web", smtp)
+		stored = draft.New(now)
+		if platform.Counts() {
+			stored = editedModel(t, stored, "; optional smtp", "")
+		}
+		if updated := settledUpdate(t, stored, now, "!by hand"); string(updated) != string(stored) {
+			t.Errorf("a draft that is right becomes\n%s", updated)
+		}
+		settledUpdate(t, editedModel(t, stored, "optional smtp", "needs smtp"), now, "needs smtp", "!by hand")
+
+		now.Services[0].Software.Proxy = true
+		corrected = settledUpdate(t, stored, now, "web now has `needs smtp` (was `optional smtp`)", "!by hand")
+		settledUpdate(t, edit(t, corrected, `(?m)^( *)needs smtp`, "${1}optional smtp"), now, "optional smtp", "!now has")
+	}
+}
