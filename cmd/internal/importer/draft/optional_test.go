@@ -82,3 +82,23 @@ func TestOptionalIsCorrected(t *testing.T) {
 		settledUpdate(t, edit(t, corrected, `(?m)^( *)needs smtp`, "${1}optional smtp"), now, "optional smtp", "!now has")
 	}
 }
+
+// TestOptionalInCloud checks the same rule for Terraform, in a first import and in an update.
+func TestOptionalInCloud(t *testing.T) {
+	calling := func(name, title string) *topology.Cloud {
+		return &topology.Cloud{Parts: []topology.Part{
+			{Name: "web", Kind: topology.Workload, Instance: "vm", Instances: 1, Zones: 1, Calls: []topology.Call{{To: name}}},
+			{Name: name, Kind: topology.Hosted, Title: title},
+		}}
+	}
+	checkModel(t, draft.NewCloud(calling("mailer", "")), nil, []string{"needs mailer }", mailQuestion})
+	now := calling("out", "Amazon SES")
+	checkModel(t, draft.NewCloud(now), nil, []string{"needs out optional }"})
+	stored := draft.NewCloud(calling("out", ""))
+	corrected := mustUpdateCloud(t, stored, now)
+	checkModel(t, corrected, nil, []string{"x 1 in zone[1] needs out optional }"})
+	checkModel(t, mustUpdateCloud(t, editedModel(t, corrected, "out optional", "out"), now), nil, []string{"!out optional"})
+	for _, edited := range []string{"needs out hits 5%", "needs out  # for signing in", "optional out"} {
+		checkModel(t, mustUpdateCloud(t, editedModel(t, stored, "needs out", edited), now), nil, []string{"!out optional"})
+	}
+}
