@@ -102,3 +102,14 @@ func TestOptionalInCloud(t *testing.T) {
 		checkModel(t, mustUpdateCloud(t, editedModel(t, stored, "needs out", edited), now), nil, []string{"!out optional"})
 	}
 }
+
+// TestModeledWebhook checks that an update keeps a host that now seems to receive a webhook, and asks about it.
+func TestModeledWebhook(t *testing.T) {
+	stored := draft.New(callingOut(topology.Unknown, "web", topology.Service{Name: "a.example", External: true}))
+	now := &topology.Topology{
+		Services:  []topology.Service{{Name: "web"}},
+		Ignored:   []topology.Ignored{{Service: "web", Name: "a.example", Why: "rare"}, {Service: "web", Name: "b.example", Why: "rare"}},
+		Questions: []topology.Question{{Kind: topology.UnreadItem, Service: "web", Subject: "a webhook"}},
+	}
+	settledUpdate(t, stored, now, "needs a-example", "[ignored: web] b.example (rare)", "only once or twice")
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net"
 	"net/netip"
+	"net/url"
 	"strings"
 
 	"nines/model"
@@ -32,6 +33,16 @@ func hostOf(address string) string {
 		return host
 	}
 	return address
+}
+
+// hostInURL returns the host of a URL, or "" if it has none. The other parts may be secret. For a malformed URL, it
+// returns an address that identifies no service, so that the call is reported as ignored.
+func hostInURL(text string) string {
+	u, err := url.Parse(text)
+	if err != nil {
+		return netip.IPv4Unspecified().String()
+	}
+	return strings.ToLower(u.Hostname())
 }
 
 // isIPOrLocalhost reports whether an address is an IP address or localhost, which does not show what runs there.

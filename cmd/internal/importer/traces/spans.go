@@ -42,6 +42,7 @@ type tags = json.RawMessage
 var usedTags = []string{
 	"span.kind", "error", "otel.status_code", "service.namespace", "service.peer.name", "service.peer.namespace",
 	"peer.service", "db.system", "db.system.name", "messaging.system", "server.address", "net.peer.name", "node_id",
+	"url.full", "http.url",
 }
 
 // readTags returns the values in t by tag name. It keeps only the usedTags, such as "span.kind", and those that are
@@ -83,6 +84,8 @@ func tagText(value json.RawMessage) string {
 	var typed struct{ StringValue string }
 	if bytes.HasPrefix(value, []byte("{")) {
 		json.Unmarshal(value, &typed) // leaves the field empty for any other form
+	} else if bytes.ContainsRune(value, '\\') { // some encoders escape the slashes of a URL
+		json.Unmarshal(value, &typed.StringValue)
 	}
 	if typed.StringValue != "" {
 		return typed.StringValue
@@ -277,6 +280,9 @@ func (s *spanStore) add(service int32, x *span) {
 	if record.toStore && isIPOrLocalhost(peer) { // "redis" is a better name than an IP address or localhost
 		peer = system
 	}
+	if peer == "" && record.kind.sends() {
+		peer = hostInURL(cmp.Or(tag["url.full"], tag["http.url"]))
+	}
 	if peer != "" && record.kind.sends() {
 		record.label = s.intern(peer)
 	}
@@ -400,6 +406,7 @@ func (s *spanStore) countCalls(r *decoder, at model.Pos) {
 	s.findProfiles()
 	s.markForwardedProbes()
 	answered, calleeOf := s.countAnswered(r, at)
+	r.webhooks = s.findWebhooks(r.tracedServices(), answered, calleeOf)
 	s.countUnanswered(r, at, answered, calleeOf)
 
 	// The spans are in the order of their hashes, so sort the new calls by name.
@@ -466,7 +473,8 @@ func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64
 // two arguments are the results of countAnswered.
 //
 // The callee is the service that answered other calls on the same route, or else the peer that the span names. If
-// several services answered and the peer has no spans of its own, the call is only counted in r.ambiguousCalls.
+// several services answered and the peer has no spans of its own, the call is only counted in r.ambiguousCalls. The
+// receivers of webhooks get no calls.
 func (s *spanStore) countUnanswered(r *decoder, at model.Pos, answered map[uint64]bool, calleeOf map[route]string) {
 	for x := range s.all {
 		if !x.hasPeer() || answered[x.id] {
@@ -475,7 +483,9 @@ func (s *spanStore) countUnanswered(r *decoder, at model.Pos, answered map[uint6
 		service, peer := s.names[x.service], s.names[x.label]
 		callee, known := calleeOf[route{caller: service, peer: peer}]
 		severalAnswered := known && callee == severalServices
-		if severalAnswered && !s.hasSpans[peer] {
+		if _, isWebhook := slices.BinarySearch(r.webhooks[service], peer); isWebhook {
+			r.callRecords++
+		} else if severalAnswered && !s.hasSpans[peer] {
 			r.ambiguousCalls++
 		} else if service != "" && service != peer {
 			c := r.callBetween(at, service, cmp.Or(callee, peer))
