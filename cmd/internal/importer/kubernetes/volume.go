@@ -19,9 +19,27 @@ func (d *decoder) sharesDisk(p *pool) bool {
 	})
 }
 
-// hasDisk reports whether the pods of w use a persistent volume that can be attached to only one node at a time.
+// hasDisk reports whether the pods of w keep data in a volume that only one node can use at a time.
 func (d *decoder) hasDisk(w *workload) bool {
-	return slices.ContainsFunc(append(d.namedClaims(w), w.Get("spec", "volumeClaimTemplates").Items()...), d.isForOneNode)
+	claims := append(d.namedClaims(w), w.Get("spec", "volumeClaimTemplates").Items()...)
+	return slices.ContainsFunc(claims, d.isForOneNode) || w.isTiedByHostPath()
+}
+
+// isTiedByHostPath reports whether only a hostPath volume ties the pods of w to their nodes. The files of a DaemonSet are
+// about its own node, unless it is a store.
+func (w *workload) isTiedByHostPath() bool {
+	return w.node() == "" && (!w.isDaemonSet() || w.software.Store) && w.hasDataOnNode()
+}
+
+// findLocalVolumes records the names and the storage classes of the PersistentVolumes that are folders of a node.
+func (d *decoder) findLocalVolumes() {
+	d.localVolumes = map[reference]bool{}
+	for _, o := range d.objectsOf("PersistentVolume") {
+		if o.Get("spec", "hostPath") != nil || o.Get("spec", "local") != nil {
+			d.localVolumes[reference{kind: "PersistentVolume", name: o.name}] = true
+			d.localVolumes[reference{kind: "StorageClass", name: o.Get("spec", "storageClassName").Text()}] = true
+		}
+	}
 }
 
 // namedClaims returns the claims that the volumes of w name, with nil for each that is not in the files.
@@ -35,8 +53,21 @@ func (d *decoder) namedClaims(w *workload) (claims []*yaml.Node) {
 	return claims
 }
 
-// isForOneNode reports whether a claim has neither ReadWriteMany nor ReadOnlyMany. That is assumed for nil.
+// isLocal reports whether a claim can write to one of d.localVolumes.
+func (d *decoder) isLocal(claim *yaml.Node) bool {
+	volume := reference{kind: "StorageClass", name: claim.Get("spec", "storageClassName").Text()}
+	if name := claim.Get("spec", "volumeName").Text(); name != "" {
+		volume = reference{kind: "PersistentVolume", name: name}
+	}
+	isWritable := func(mode *yaml.Node) bool { return mode.Text() != "ReadOnlyMany" }
+	return d.localVolumes[volume] && slices.ContainsFunc(claim.Get("spec", "accessModes").Items(), isWritable)
+}
+
+// isForOneNode reports whether a claim is local, or has neither ReadWriteMany nor ReadOnlyMany. That is assumed for nil.
 func (d *decoder) isForOneNode(claim *yaml.Node) bool {
+	if d.isLocal(claim) {
+		return true
+	}
 	if d.tries == model.ShareVolume && d.sharable[claim] {
 		return false
 	}
@@ -45,22 +76,28 @@ func (d *decoder) isForOneNode(claim *yaml.Node) bool {
 }
 
 // systemFolders are the folders of a node that hold no application's data.
-var systemFolders = strings.Fields("/dev /etc /lib /proc /run /sys /usr /var/log /var/run")
+var systemFolders = strings.Fields(`/bin /boot /dev /etc /lib /proc /run /sys /usr/bin /usr/lib /usr/local/bin /usr/share /usr/src
+	/var/lib/containerd /var/lib/docker /var/lib/kubelet /var/log /var/run`)
 
-// hasDataOnNode reports whether a container of w can write to a folder of its node through a hostPath volume.
+// hasDataOnNode reports whether a container of w can write data to a folder of its node through a hostPath volume.
 func (w *workload) hasDataOnNode() bool {
+	isForLogs := func(folder string) bool { // The log of a store, such as Kafka, can be its data.
+		names := strings.Split(folder, "/")
+		return !w.software.Store && (slices.Contains(names, "log") || slices.Contains(names, "logs"))
+	}
 	isWritten := map[string]bool{} // by the name of the volume
 	for _, c := range w.podSpec.Get("containers").Items() {
 		for _, mount := range c.Get("volumeMounts").Items() {
-			name := mount.Get("name").Text()
-			isWritten[name] = isWritten[name] || mount.Get("readOnly").Text() != "true"
+			if mount.Get("readOnly").Text() != "true" && !isForLogs(mount.Get("mountPath").Text()) {
+				isWritten[mount.Get("name").Text()] = true
+			}
 		}
 	}
 	return slices.ContainsFunc(w.podSpec.Get("volumes").Items(), func(volume *yaml.Node) bool {
 		folder := path.Clean(volume.Get("hostPath", "path").Text())
 		isInside := func(system string) bool { return strings.HasPrefix(folder+"/", system+"/") }
+		isSystem := folder == "/" || slices.ContainsFunc(systemFolders, isInside)
 		isDevice := slices.Contains([]string{"Socket", "CharDevice"}, volume.Get("hostPath", "type").Text())
-		return volume.Get("hostPath") != nil && isWritten[volume.Get("name").Text()] && !isDevice &&
-			!slices.ContainsFunc(systemFolders, isInside)
+		return volume.Get("hostPath") != nil && isWritten[volume.Get("name").Text()] && !isSystem && !isDevice && !isForLogs(folder)
 	})
 }
