@@ -9,7 +9,7 @@ import (
 	"nines/cmd/internal/importer/yaml"
 )
 
-// This file reads the rules that keep a request from some of the pods of a Service.
+// This file finds the pods of a pool that cannot take the place of the others.
 
 // countOnly lowers the number of instances of p, and asks about that. why is a clause that gives the reason.
 func (d *decoder) countOnly(p *pool, pods int, why string) {
@@ -22,9 +22,17 @@ func (d *decoder) countOnly(p *pool, pods int, why string) {
 	p.Instances = pods
 	if pods == 1 {
 		p.Spread = topology.Anywhere
-		p.Agreement = topology.Independent
 		p.OwnDisks = false
 		p.Recreated = p.Recreated || p.StopsFirst
+	}
+}
+
+// readNodeRoles counts only the nodes of an Elasticsearch cluster that its roles make redundant.
+func (d *decoder) readNodeRoles() {
+	for _, resource := range d.operatedResources {
+		if resource.kind == "Elasticsearch" {
+			d.countOnly(resource.pools[0], elasticsearchVoters(resource.object), "they have different `node.roles`")
+		}
 	}
 }
 
