@@ -1,0 +1,245 @@
+package kubernetes
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+
+	"nines/cmd/internal/importer/topology"
+)
+
+// serviceIn returns the named service of the manifests in text, and the claims of their questions.
+func serviceIn(t *testing.T, text, name string) (s *topology.Service, claims string) {
+	t.Helper()
+	top, problems := Decode(topology.File{Name: "a.yaml", Data: []byte(text)})
+	if top == nil || top.Find(name) == nil {
+		t.Fatalf("no %s in %s: %v", name, text, problems)
+	}
+	for _, q := range top.Questions {
+		claims += q.Subject + "\n"
+	}
+	return top.Find(name), claims
+}
+
+func running(image, text string) string { return strings.ReplaceAll(text, "example/app", image) }
+
+// TestTCPProbes checks which probes detect a hang, and that the fix gives what the corrected manifest gives.
+func TestTCPProbes(t *testing.T) {
+	const liveness, readiness = "livenessProbe: {tcpSocket: {port: 1}, periodSeconds: 20},", "readinessProbe: {tcpSocket: {port: 1}},"
+	for _, c := range []struct {
+		image, probes   string
+		detect, unready float64
+	}{
+		{image: "web", probes: liveness + readiness},
+		{image: "web", probes: liveness + "readinessProbe: {grpc: {port: 1}},", unready: 30},
+		{image: "web", probes: "livenessProbe: {exec: {command: [ok]}}," + readiness, detect: 30},
+		{image: "postgres", probes: liveness + readiness},
+		{image: "redis", probes: liveness + readiness, detect: 60, unready: 30},
+	} {
+		text := running(c.image, manifest("Deployment", "a", "", "", c.probes))
+		s, claims := serviceIn(t, text, "a")
+		if s.Detect != c.detect || s.Unready != c.unready || claims != "" {
+			t.Errorf("%+v: got %v, %v and %q", c, s.Detect, s.Unready, claims)
+		}
+		for _, setting := range s.Remedies {
+			if !strings.Contains(setting.Text, "httpGet") {
+				t.Errorf("%+v: got the fix %q", c, setting.Text)
+			}
+			s = s.With(setting)
+		}
+		if fixed, _ := serviceIn(t, strings.ReplaceAll(text, "tcpSocket", "httpGet"), "a"); s.Detect != fixed.Detect || s.Unready != fixed.Unready {
+			t.Errorf("%+v: the fix gives %v and %v, want %v and %v", c, s.Detect, s.Unready, fixed.Detect, fixed.Unready)
+		}
+	}
+}
+
+func TestDataOnNode(t *testing.T) {
+	const shared = "--- {kind: PersistentVolumeClaim, metadata: {name: c}, spec: {accessModes: [ReadWriteMany], %s}}\n" +
+		"--- {kind: PersistentVolume, metadata: {name: pv}, spec: {storageClassName: manual, hostPath: {path: /mnt}}}\n"
+	const claim = "persistentVolumeClaim: {claimName: c}"
+	for _, c := range []struct {
+		kind, image, volume, mount, pod, claim string
+		want                                   bool
+	}{
+		{"Deployment", "postgres", "hostPath: {path: /srv/db}", "mountPath: /data", "", "", true},
+		{"Deployment", "web", "hostPath: {path: /usr/local/uploads}", "mountPath: /data", "", "", true},
+		{"Deployment", "kafka", "hostPath: {path: /srv/logs}", "mountPath: /logs", "", "", true},
+		{"DaemonSet", "minio", "hostPath: {path: /srv}", "mountPath: /data", "", "", true},
+		{"DaemonSet", "web", "hostPath: {path: /srv}", "mountPath: /data", "", "", false},
+		{"Deployment", "web", "hostPath: {path: /srv}", "mountPath: /data, readOnly: true", "", "", false},
+		{"Deployment", "web", "hostPath: {path: /srv}", "mountPath: /data", "nodeName: n1,", "", false},
+		{"Deployment", "web", "hostPath: {path: /srv/web}", "mountPath: /app/logs", "", "", false},
+		{"Deployment", "web", "hostPath: {path: /srv/logs/web}", "mountPath: /out", "", "", false},
+		{"Deployment", "postgres", "hostPath: {path: /usr/share/zoneinfo/UTC}", "mountPath: /etc/localtime", "", "", false},
+		{"Deployment", "postgres", claim, "mountPath: /data", "", "storageClassName: manual", true},
+		{"Deployment", "postgres", claim, "mountPath: /data", "", "volumeName: pv", true},
+		{"Deployment", "postgres", claim, "mountPath: /data", "", "storageClassName: nfs", false},
+	} {
+		text := manifest(c.kind, "a", "", c.pod+"volumes: [{name: v, "+c.volume+"}],", "volumeMounts: [{name: v, "+c.mount+"}],")
+		if s, _ := serviceIn(t, running(c.image, text)+fmt.Sprintf(shared, c.claim), "a"); s.Zonal != c.want || s.Stateful != c.want {
+			t.Errorf("%+v: got %+v", c, s)
+		}
+	}
+}
+
+func TestSpotNodes(t *testing.T) {
+	affinity := func(terms ...string) string {
+		return "affinity: {nodeAffinity: {" + required + ": {nodeSelectorTerms: [{matchExpressions: [{" +
+			strings.Join(terms, "}]}, {matchExpressions: [{") + "}]}]}}},"
+	}
+	const karpenter = "key: karpenter.sh/capacity-type, operator: "
+	const gke = "key: cloud.google.com/gke-spot, operator: "
+	for pod, want := range map[string]capacity{
+		"": anyCapacity,
+		"nodeSelector: {eks.amazonaws.com/capacityType: SPOT},":        onSpot,
+		"nodeSelector: {eks.amazonaws.com/capacityType: ON_DEMAND},":   offSpot,
+		"nodeSelector: {cloud.google.com/gke-spot: 'true'},":           onSpot,
+		"nodeSelector: {kubernetes.azure.com/scalesetpriority: spot},": onSpot,
+		"nodeSelector: {team: spot},":                                  anyCapacity,
+		"tolerations: [{" + gke + "Exists}],":                          anyCapacity,
+		affinity(karpenter + "In, values: [spot, on-demand]"):          onSpot,
+		affinity(karpenter + "NotIn, values: [on-demand]"):             onSpot,
+		affinity(karpenter + "NotIn, values: [spot]"):                  offSpot,
+		affinity(karpenter + "Exists"):                                 anyCapacity,
+		affinity(gke + "Exists"):                                       onSpot,
+		affinity(gke + "DoesNotExist"):                                 offSpot,
+		affinity(gke+"DoesNotExist", gke+"Exists"):                     onSpot,
+		affinity(gke+"DoesNotExist", "key: disk, operator: Exists"):    anyCapacity,
+
+		"nodeSelector: {karpenter.sh/capacity-type: on-demand}," + affinity(karpenter+"In, values: [spot, on-demand]"): offSpot,
+	} {
+		operated := "{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: {name: a}, spec: {" + pod + "}}"
+		for _, text := range []string{manifest("Deployment", "a", "", pod, ""), operated} {
+			if s, claims := serviceIn(t, text, "a"); s.Spot != (want == onSpot) || s.AvoidsSpot != (want == offSpot) || s.Spot && claims != "" {
+				t.Errorf("%s: got %+v and %q", text, s, claims)
+			}
+		}
+	}
+}
+
+func TestProxyOfRoute(t *testing.T) {
+	proxy := func(name, image string) string {
+		text := running(image, manifest("Deployment", name, "", "", ""))
+		return strings.Replace(text, "spec: {selector:", "spec: {type: LoadBalancer, selector:", 1)
+	}
+	const api = "--- {apiVersion: gateway.networking.k8s.io/v1, "
+	const route = api + "kind: HTTPRoute, metadata: {name: r}, spec: {parentRefs: [{name: door}], rules: [{backendRefs: [{name: web}]}]}}\n"
+	gateway := func(class string) string {
+		return route + api + "kind: Gateway, metadata: {name: door}, spec: {gatewayClassName: " + class + "}}\n"
+	}
+	const class = api + "kind: GatewayClass, metadata: {name: public}, spec: {controllerName: konghq.com/kic-gateway-controller}}\n"
+	const istio = "--- {apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: r}, " +
+		"spec: {gateways: [door], http: [{route: [{destination: {host: web}}]}]}}\n"
+	both := proxy("a", "traefik") + proxy("b", "kong")
+	owned := strings.Replace(proxy("a", "envoy"), "labels: {", "labels: {gateway.networking.k8s.io/gateway-name: door, ", 1)
+	for text, want := range map[string]string{
+		both + gateway("traefik"):                      "a",
+		both + gateway("public") + class:               "b",
+		both + gateway("gke-l7-rilb"):                  "",
+		both + route:                                   "a? b?",
+		proxy("a", "traefik") + route:                  "a",
+		proxy("a", "ingress-nginx/controller") + route: "",
+		proxy("a", "nginx") + gateway("nginx"):         "",
+		owned + gateway("any"):                         "a",
+
+		proxy("istio-ingressgateway", "auto") + proxy("a", "istio/example") + istio: "istio-ingressgateway",
+	} {
+		web, _ := serviceIn(t, text+manifest("Deployment", "web", "", "", ""), "web")
+		var got []string
+		for _, c := range web.Calls {
+			got = append(got, c.To+map[bool]string{true: "?"}[c.Doubt != ""])
+		}
+		if strings.Join(got, " ") != want || web.Behind != (want != "") {
+			t.Errorf("%s: got %q, want %q", text, got, want)
+		}
+	}
+}
+
+// TestSpares checks how many pods count and how many must be up. A pod that does not count gets a question, and no fix
+// adds another.
+func TestSpares(t *testing.T) {
+	resource := func(version, kind, spec string) string {
+		return fmt.Sprintf("--- {apiVersion: %s/v1, kind: %s, metadata: {name: a}, spec: {%s}}\n", version, kind, spec)
+	}
+	postgres := func(instances int, synchronous string) string {
+		return resource("postgresql.cnpg.io", "Cluster", fmt.Sprintf("instances: %d, postgresql: {synchronous: {%s}}", instances, synchronous))
+	}
+	patroni := func(settings string) string {
+		return resource("acid.zalan.do", "postgresql", "numberOfInstances: 2, patroni: {synchronous_mode: true, "+settings+"}")
+	}
+	search := func(sets string) string {
+		return resource("elasticsearch.k8s.elastic.co", "Elasticsearch", "nodeSets: ["+sets+"]")
+	}
+	const masters = "{count: 3, config: {node.roles: [master]}}, "
+	versions := resource("networking.istio.io", "DestinationRule", "host: a, subsets: [{name: v1, labels: {v: v1}}, {name: v2, labels: {v: v2}}]") +
+		"--- {apiVersion: v1, kind: Service, metadata: {name: a}, spec: {selector: {app: a}}}\n"
+	for name, replicas := range map[string]int{"v1": 3, "v2": 2} {
+		versions += fmt.Sprintf("--- {kind: Deployment, metadata: {name: %[1]s}, spec: {replicas: %d, "+
+			"template: {metadata: {labels: {app: a, v: %[1]s}}, spec: {containers: [{image: a}]}}}}\n", name, replicas)
+	}
+	routes := func(list string) string {
+		list = strings.NewReplacer("v1", "destination: {host: a, subset: v1}", "v2", "destination: {host: a, subset: v2}").Replace(list)
+		return versions + resource("networking.istio.io", "VirtualService", "http: ["+list+"]")
+	}
+	local := func(more string) string {
+		return strings.Replace(manifest("Deployment", "a", "replicas: 3,", "", ""), "spec: {selector:", "spec: {"+more+", selector:", 1)
+	}
+	for _, c := range []struct {
+		text                         string
+		instances, needed, uncounted int
+	}{
+		{postgres(2, "number: 1"), 2, 2, 0},
+		{postgres(4, "number: 2"), 4, 3, 0},
+		{postgres(2, "number: 1, dataDurability: preferred"), 2, 0, 0},
+		{patroni("synchronous_mode_strict: true"), 2, 2, 0},
+		{patroni(""), 2, 0, 0},
+		{search("{count: 3}"), 3, 0, 0},
+		{search("{count: 1}, {count: 2, config: {node: {roles: [data]}}}"), 1, 0, 2},
+		{search("{count: 1}, {count: 2, config: {node.master: false}}"), 1, 0, 2},
+		{search(masters + "{count: 4, config: {node.roles: [data_hot]}}"), 3, 0, 4},
+		{search(masters + "{count: 1, config: {node.roles: [data]}}"), 1, 0, 3},
+		{routes("{route: [{destination: {host: a}}]}"), 5, 0, 0},
+		{routes("{route: [{v1}]}"), 3, 0, 2},
+		{routes("{route: [{v1, weight: 90}, {v2, weight: 10}]}"), 3, 0, 2},
+		{routes("{route: [{v1, weight: 50}, {v2, weight: 50}]}"), 2, 0, 3},
+		{routes("{match: [{headers: {user: {exact: me}}}], route: [{v2}]}, {route: [{v1}]}"), 3, 0, 2},
+		{routes("{match: [{uri: {prefix: /new}}], route: [{v2}]}, {route: [{v1}]}"), 2, 0, 3},
+		{local("internalTrafficPolicy: Cluster"), 3, 0, 0},
+		{local("internalTrafficPolicy: Local"), 1, 0, 2},
+		{local("internalTrafficPolicy: Local, type: LoadBalancer"), 3, 0, 0},
+	} {
+		s, claims := serviceIn(t, c.text, "a")
+		isRight := s.Instances == c.instances && s.Needed == c.needed && s.Uncounted == c.uncounted
+		if !isRight || (claims != "") != (c.uncounted > 0) || c.uncounted > 0 && s.Setting != nil {
+			t.Errorf("%+v: got %+v and %q", c, s, claims)
+		}
+	}
+}
+
+// A policy for the whole namespace can restore a doubtful call, but neither adds nor removes one by itself.
+func TestPoliciesAddUp(t *testing.T) {
+	const shared = "envFrom: [{configMapRef: {name: common}}],"
+	pods := "{kind: ConfigMap, metadata: {name: common}, data: {STORE_URL: 'postgres://db/shop', API_URL: 'http://api'}}\n" +
+		manifest("Deployment", "api", "", "", shared) + manifest("Deployment", "worker", "", "", shared) +
+		running("postgres", manifest("Deployment", "db", "", "", ""))
+	policy := func(name, subject, peer string) string {
+		return fmt.Sprintf("--- {kind: NetworkPolicy, metadata: {name: %s}, spec: {podSelector: {%s}, ingress: [{from: [{podSelector: {%s}}]}]}}\n",
+			name, subject, peer)
+	}
+	const api, worker = "matchLabels: {app: api}", "matchLabels: {app: worker}"
+	forWorker := policy("db", "matchLabels: {app: db}", worker)
+	without, _ := serviceIn(t, pods, "api")
+	for policies, hasCall := range map[string]bool{
+		forWorker:                         false,
+		forWorker + policy("all", "", ""): true,
+		forWorker + policy("all", "matchLabels: {}", api):  true,
+		forWorker + policy("all", "", worker):              false,
+		forWorker + policy("b", "matchLabels: {b: b}", ""): false,
+		policy("all", "", worker):                          true,
+	} {
+		if s, _ := serviceIn(t, pods+policies, "api"); reflect.DeepEqual(s.Calls, without.Calls) != hasCall {
+			t.Errorf("%s: got %+v", policies, s.Calls)
+		}
+	}
+}
