@@ -182,9 +182,14 @@ func (t *Text) twinOf(domain *syntax.Component, name string) string {
 	if domain.Place != nil {
 		text += " in " + t.sourceOf(domain.Place)
 	}
+	return text + t.bodyOf(domain)
+}
+
+// bodyOf returns the clauses of a component or a failure domain in braces, on one line and with a space in front.
+func (t *Text) bodyOf(declared *syntax.Component) string {
 	var clauses []string
-	for _, c := range domain.Clauses {
+	for _, c := range declared.Clauses {
 		clauses = append(clauses, t.sourceOf(c))
 	}
-	return text + " { " + strings.Join(clauses, "  ") + " }"
+	return " { " + strings.Join(clauses, "  ") + " }"
 }

@@ -1,6 +1,7 @@
 package edit
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"unicode"
@@ -67,14 +68,58 @@ func (t *Text) spreadOverTwin(n syntax.Node) []model.Edit {
 	case *syntax.Members:
 		return t.placeApart(n)
 	case *syntax.Component:
-		if n.Size != nil {
+		switch {
+		case n.Place == nil:
+		case t.leaves.Size != nil && n.Size != nil:
 			return t.replaceByArray(n.Place)
-		}
-		if n.Place != nil && n.More == nil && t.leaves.Size == nil {
+		case t.leaves.Size != nil:
+		case n.Size != nil:
+			return t.arrayAsReplicas(n)
+		case n.More != nil:
+			return t.declareApart(n)
+		default:
 			return []model.Edit{{At: n.Place.Span.ModelPos(), Text: t.twinName(t.leaves)}}
 		}
 	}
 	return nil
+}
+
+// arrayAsReplicas turns an array such as web[2] into `web x 2 in (az, other-az)` where it is used, because the declaration
+// of an array takes only one domain. It returns nil unless the array is used once.
+func (t *Text) arrayAsReplicas(c *syntax.Component) []model.Edit {
+	name, _ := t.index().At(c.Pos.Filename, c.Name.Pos.Line, c.Name.Pos.Column)
+	if name == nil || len(name.Places) != 2 || c.Title != nil || c.More != nil {
+		return nil
+	}
+	replicas := fmt.Sprintf("%s x %s in %s", c.Name.Text, t.sourceOf(c.Size), t.placesOfPair(c.Place))
+	return []model.Edit{
+		{At: syntax.Span{Pos: c.Name.EndPos, EndPos: c.Place.Pos}.ModelPos(), Text: " in "},
+		{At: name.Places[1], Text: replicas}, // The first place is the declaration.
+	}
+}
+
+// declareApart moves c, which is a later name in `component a, b in az`, to a declaration of its own in the twin of t.leaves.
+func (t *Text) declareApart(c *syntax.Component) []model.Edit {
+	i := slices.Index(c.More, c.Name)
+	if i < 0 {
+		return nil
+	}
+	previous := t.declaredFirst(c)
+	if i > 0 {
+		previous = c.More[i-1]
+	}
+	own := "component " + c.Name.Text + " in " + t.twinName(t.leaves) + t.bodyOf(c)
+	return append(t.insertLineAbove(c.Pos, own), remove(syntax.Span{Pos: previous.EndPos, EndPos: c.Name.EndPos})...)
+}
+
+// declaredFirst returns the first name in the top-level declaration of c, or else the name of c.
+func (t *Text) declaredFirst(c *syntax.Component) *syntax.Name {
+	for _, other := range syntax.OfType[*syntax.Component](t.main.Statements) {
+		if other.Span == c.Span {
+			return other.Name
+		}
+	}
+	return c.Name
 }
 
 // serviceToLeave returns the service that runs m, if it is declared to be in t.leaves. Otherwise it returns nil.

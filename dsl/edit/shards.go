@@ -28,5 +28,9 @@ func (t *Text) copyEach(n syntax.Node) []model.Edit {
 		pair = fmt.Sprintf("pool %s { %s x 2 }", name, shard.Name.Text)
 	}
 	last := m.Part.Path[len(m.Part.Path)-1]
-	return append(t.insertLineAbove(shard.Pos, pair), model.Edit{At: last.Span.ModelPos(), Text: name})
+	edits := append(t.insertLineAbove(shard.Pos, pair), model.Edit{At: last.Span.ModelPos(), Text: name})
+	if shard.Place != nil && m.Place == nil && m.Spread == nil { // Otherwise each pair would get a domain of its own.
+		edits = append(edits, insert(m.EndPos, " in "+t.sourceOf(shard.Place))...)
+	}
+	return edits
 }

@@ -181,16 +181,16 @@ func TestThingsToDo(t *testing.T) {
 		},
 		{
 			sites + node + "quorum etcd { node x 3 in (dc1, dc2) }\nservice shop { needs etcd }",
-			"spread etcd over a third failure domain", "in (dc1, dc2, other-dc1)",
+			"spread etcd over a third data center", "in (dc1, dc2, other-dc1)",
 		},
 		{
 			sites + "component a in dc1 { fails every 1y repair 1h }\ncomponent b in dc1 { fails every 1y repair 1h }\n" +
 				"component c in dc2 { fails every 1y repair 1h }\nquorum etcd { a, b, c }\nservice shop { needs etcd }",
-			"spread etcd over a third failure domain", "component b in other-dc1",
+			"spread etcd over a third data center", "component b in other-dc1",
 		},
 		{
 			sites + node + "service shop { runs node x 2 in dc1 }",
-			"spread shop over a second failure domain, dc2", "in (dc1, dc2)",
+			"spread shop over a second data center, dc2", "in (dc1, dc2)",
 		},
 	}
 	contexts := []context.Context{t.Context()}

@@ -42,12 +42,15 @@ func (a *Analyzer) DescribeSteps(ctx context.Context, rater *answer.Rater, plan 
 		return nil
 	}
 	var adopted []model.Edit // by the scenarios among the earlier steps
+	var spares []string      // that the earlier steps have put into another failure domain
 	for i := range plan.Steps {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
 		fix := &plan.Steps[i].Improvement
 		a.describeFix(rater, fix, plan.Edits())
+		omitSpares(fix, spares)
+		spares = append(spares, fix.Spares...)
 		if fix.Change == model.Adopt {
 			adopted = lists.Unique(append(adopted, fix.Edits...))
 		} else if fix.Change.Adds() && adopted != nil {
@@ -55,6 +58,18 @@ func (a *Analyzer) DescribeSteps(ctx context.Context, rater *answer.Rater, plan 
 		}
 	}
 	return nil
+}
+
+// omitSpares leaves the spares that another step adds out of the description of a fix, unless nothing else would remain.
+func omitSpares(fix *model.Improvement, added []string) {
+	others := lists.Filter(fix.Spares, func(name string) bool { return !slices.Contains(added, name) })
+	if slices.Equal(fix.Subjects, fix.Spares) {
+		if others == nil {
+			return
+		}
+		fix.Subjects = others
+	}
+	fix.Spares = others
 }
 
 // recount makes a fix that adds replicas start from their number in the changed model, which may be nil.

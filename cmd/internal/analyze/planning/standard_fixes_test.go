@@ -28,7 +28,7 @@ func TestSecondDomain(t *testing.T) {
 		lines:  []string{"domain other-az { fails every 2y repair 4h }", pair, "runs web x 3 in (az, other-az)"},
 	}, {
 		design: oneZone + "service shop in az { runs web  needs db }",
-		want:   "add spares for shop and db in a second zone",
+		want:   "add spares for db and shop in a second zone",
 		lines:  []string{pair, "service shop { runs web x 2 in (az, other-az)"},
 	}, {
 		design: oneZone + "service shop \"Shop\" in az { runs web x 2 }\ndomain other-az { fails every 1y repair 1h }",
@@ -44,6 +44,18 @@ func TestSecondDomain(t *testing.T) {
 			"service shop { needs db, any of (a, b) }",
 		want:  "spread b over a second failure domain like paris, lyon, with a spare for db",
 		lines: []string{"component b in lyon", "db x 2 in (paris, lyon)"},
+	}, {
+		design: strings.Replace(oneZone, "web {", "web[2] in az {", 1) + "service shop { needs any of web, db }",
+		want:   "spread web over a second zone, with a spare for db",
+		lines:  []string{"component web in az {", "any of web x 2 in (az, other-az), db-pair"},
+	}, {
+		design: oneZone + "component a, b in az { fails every 1y repair 1h }\nstandby queue { a, b switch 30s }\n" +
+			"service shop { runs web in az  needs queue }",
+		want:  "spread b over a second zone, with a spare for shop",
+		lines: []string{"component a in az {", "component b in other-az { fails every 1y repair 1h }"},
+	}, {
+		design: oneZone + "service shop { runs web in az  needs db }\nservice admin like shop",
+		want:   "add spares for db, shop and admin in a second zone",
 	}, {
 		design: strings.NewReplacer("domain az", "domain zone[3]", "in az", "in zone[1]").Replace(oneZone +
 			"service shop { runs web x 3 in az  needs db }"),
@@ -61,7 +73,7 @@ func TestSecondDomain(t *testing.T) {
 				t.Errorf("%s: the plan lacks %q:\n%s", c.want, line, saved)
 			}
 		}
-		if step := found.Whole.Changes[0]; (step.Takeover == 30) != strings.Contains(string(saved), "standby") {
+		if step := found.Whole.Changes[0]; (step.Takeover == 30) != strings.Contains(string(saved), "-pair") {
 			t.Errorf("%s: got the failover time %v", c.want, step.Takeover)
 		}
 	}
@@ -85,6 +97,31 @@ func TestCopyOfEachShard(t *testing.T) {
 		if got != "give each search.shard its own copy (40 instead of 20)" || math.Abs(found.Whole.Effects[0].After.Value/want-1) > 1e-9 {
 			t.Errorf("%s: got %q with the unavailability %g, want %g", clause, got, found.Whole.Effects[0].After.Value, want)
 		}
+	}
+}
+
+// The copies of shards stay in the zones of the model, and get no dependency of their own.
+func TestCopiesShareWhatShardsShare(t *testing.T) {
+	const zones = "domain zone[3] { availability 99.99% }\ncomponent shard in zone { availability 99% }\n"
+	found := planOf(t, zones+"service search { needs all of shard x 6 }\nservice admin like search\nslo search 99.9%",
+		Options{Scope: Reachable, Effects: true})
+	want := 1 - math.Pow(0.9999, 3)*math.Pow(1-1e-4, 6)
+	got := actionsOf(found.Whole.Changes)
+	if down := found.Whole.Effects[0].After.Value; !strings.HasSuffix(got, "(24 instead of 12)") || math.Abs(down/want-1) > 1e-9 {
+		t.Errorf("got %q with the unavailability %g, want %g", got, down, want)
+	}
+	found = planOf(t, "component san { availability 99.999% }\ncomponent shard { needs san  fails every 60d repair 1h }\n"+
+		"service search { needs all of shard x 4 }\nslo search 99.99%", Options{Scope: Reachable})
+	if got := actionsOf(found.Whole.Changes); strings.Contains(got, "own copy") {
+		t.Errorf("got %q, which would copy san too", got)
+	}
+}
+
+func TestPlanNamesEachSpareOnce(t *testing.T) {
+	found := planOf(t, oneZone+"service shop { runs web x 2 in az  needs db }\nservice jobs { runs web in az  needs db }\n"+
+		"slo shop 99.99%\nslo jobs 99.99%", Options{Scope: Reachable})
+	if got := actionsOf(found.Whole.Changes); found.Status != model.Pass || strings.Count(got, "db") != 1 {
+		t.Errorf("got %q with the status %s", got, found.Status)
 	}
 }
 

@@ -64,6 +64,9 @@ func TestDataOnNode(t *testing.T) {
 	}{
 		{"Deployment", "postgres", "hostPath: {path: /srv/db}", "mountPath: /data", "", "", true},
 		{"Deployment", "web", "hostPath: {path: /usr/local/uploads}", "mountPath: /data", "", "", true},
+		{"Deployment", "web", "hostPath: {path: /usr/share/wiki/data}", "mountPath: /data", "", "", true},
+		{"Deployment", "web", "hostPath: {path: /var/cache/nginx}", "mountPath: /cache", "", "", false},
+		{"Deployment", "postgres", "hostPath: {path: /tmp/db}", "mountPath: /data", "", "", true},
 		{"Deployment", "kafka", "hostPath: {path: /srv/logs}", "mountPath: /logs", "", "", true},
 		{"DaemonSet", "minio", "hostPath: {path: /srv}", "mountPath: /data", "", "", true},
 		{"DaemonSet", "web", "hostPath: {path: /srv}", "mountPath: /data", "", "", false},

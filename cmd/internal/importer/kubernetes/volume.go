@@ -31,13 +31,17 @@ func (w *workload) isTiedByHostPath() bool {
 	return w.node() == "" && (!w.isDaemonSet() || w.software.Store) && w.hasDataOnNode()
 }
 
-// findLocalVolumes records the names and the storage classes of the PersistentVolumes that are folders of a node.
-func (d *decoder) findLocalVolumes() {
-	d.localVolumes = map[reference]bool{}
+// findVolumes indexes the PersistentVolumes by what a claim can find them by: their own name, the claim that they are
+// reserved for, or else their storage class.
+func (d *decoder) findVolumes() {
+	d.volumes = map[reference][]*yaml.Node{}
 	for _, o := range d.objectsOf("PersistentVolume") {
-		if o.Get("spec", "hostPath") != nil || o.Get("spec", "local") != nil {
-			d.localVolumes[reference{kind: "PersistentVolume", name: o.name}] = true
-			d.localVolumes[reference{kind: "StorageClass", name: o.Get("spec", "storageClassName").Text()}] = true
+		other := reference{kind: "StorageClass", name: o.Get("spec", "storageClassName").Text()}
+		if claim := o.Get("spec", "claimRef", "name").Text(); claim != "" {
+			other = reference{kind: "PersistentVolumeClaim", name: claim}
+		}
+		for _, key := range []reference{{kind: "PersistentVolume", name: o.name}, other} {
+			d.volumes[key] = append(d.volumes[key], o.Node)
 		}
 	}
 }
@@ -53,14 +57,22 @@ func (d *decoder) namedClaims(w *workload) (claims []*yaml.Node) {
 	return claims
 }
 
-// isLocal reports whether a claim can write to one of d.localVolumes.
+// isLocal reports whether a claim may be bound to a folder of a node, and write to it.
 func (d *decoder) isLocal(claim *yaml.Node) bool {
-	volume := reference{kind: "StorageClass", name: claim.Get("spec", "storageClassName").Text()}
+	volumes := d.volumes[reference{kind: "PersistentVolumeClaim", name: claim.Get("metadata", "name").Text()}]
 	if name := claim.Get("spec", "volumeName").Text(); name != "" {
-		volume = reference{kind: "PersistentVolume", name: name}
+		volumes = d.volumes[reference{kind: "PersistentVolume", name: name}]
+	} else if volumes == nil {
+		volumes = d.volumes[reference{kind: "StorageClass", name: claim.Get("spec", "storageClassName").Text()}]
 	}
-	isWritable := func(mode *yaml.Node) bool { return mode.Text() != "ReadOnlyMany" }
-	return d.localVolumes[volume] && slices.ContainsFunc(claim.Get("spec", "accessModes").Items(), isWritable)
+	wanted := textsIn(claim.Get("spec", "accessModes"))
+	return slices.ContainsFunc(volumes, func(volume *yaml.Node) bool {
+		offered := textsIn(volume.Get("spec", "accessModes"))
+		isWritable := func(mode string) bool {
+			return mode != "ReadOnlyMany" && (offered == nil || slices.Contains(offered, mode))
+		}
+		return (volume.Get("spec", "hostPath") != nil || volume.Get("spec", "local") != nil) && slices.ContainsFunc(wanted, isWritable)
+	})
 }
 
 // isForOneNode reports whether a claim is local, or has neither ReadWriteMany nor ReadOnlyMany. That is assumed for nil.
@@ -76,8 +88,11 @@ func (d *decoder) isForOneNode(claim *yaml.Node) bool {
 }
 
 // systemFolders are the folders of a node that hold no application's data.
-var systemFolders = strings.Fields(`/bin /boot /dev /etc /lib /proc /run /sys /usr/bin /usr/lib /usr/local/bin /usr/share /usr/src
-	/var/lib/containerd /var/lib/docker /var/lib/kubelet /var/log /var/run`)
+var systemFolders = strings.Fields(`/bin /boot /dev /etc /lib /proc /run /sys /usr/bin /usr/lib /usr/local/bin /usr/src
+	/usr/share/ca-certificates /usr/share/zoneinfo /var/lib/containerd /var/lib/docker /var/lib/kubelet /var/log /var/run`)
+
+// scratchFolders are the folders of a node whose files an application can lose, unless it is a store.
+var scratchFolders = strings.Fields("/tmp /var/cache /var/crash /var/tmp")
 
 // hasDataOnNode reports whether a container of w can write data to a folder of its node through a hostPath volume.
 func (w *workload) hasDataOnNode() bool {
@@ -96,7 +111,8 @@ func (w *workload) hasDataOnNode() bool {
 	return slices.ContainsFunc(w.podSpec.Get("volumes").Items(), func(volume *yaml.Node) bool {
 		folder := path.Clean(volume.Get("hostPath", "path").Text())
 		isInside := func(system string) bool { return strings.HasPrefix(folder+"/", system+"/") }
-		isSystem := folder == "/" || slices.ContainsFunc(systemFolders, isInside)
+		isSystem := folder == "/" || slices.ContainsFunc(systemFolders, isInside) ||
+			!w.software.Store && slices.ContainsFunc(scratchFolders, isInside)
 		isDevice := slices.Contains([]string{"Socket", "CharDevice"}, volume.Get("hostPath", "type").Text())
 		return volume.Get("hostPath") != nil && isWritten[volume.Get("name").Text()] && !isSystem && !isDevice && !isForLogs(folder)
 	})

@@ -53,8 +53,9 @@ func (p *proposer) secondDomainFix(t model.Target, site int, groups, singles []i
 		return lists.Unique(at)
 	}
 	names := func(parts []int) (names []string) {
-		for _, part := range parts {
-			names = append(names, model.Unindexed(cmp.Or(p.sys.Parts[part].Group, p.sys.Parts[part].Name)))
+		whole := p.text.Load(nil)
+		for _, part := range componentsAt(whole, places(parts)) {
+			names = append(names, model.Unindexed(cmp.Or(whole.Parts[part].Group, whole.Parts[part].Name)))
 		}
 		return lists.Unique(names)
 	}
@@ -62,7 +63,6 @@ func (p *proposer) secondDomainFix(t model.Target, site int, groups, singles []i
 		Subject: structure.PartEvent(p.sys, site),
 		Parts:   1,
 		Change:  model.AddSite,
-		Spares:  names(singles),
 		Affects: partEvents(p.sys, append([]int{site}, singles...)),
 		Edits:   p.newEdits(model.AddSite, slices.Concat(places([]int{site}), places(groups), []model.Pos{{}}, places(singles))),
 	}
@@ -82,6 +82,7 @@ func (p *proposer) secondDomainFix(t model.Target, site int, groups, singles []i
 	} else if others != nil {
 		fix.Where = others[0]
 	}
+	fix.Spares = names(singles)
 	fix.Subjects = fix.Spares
 	if groups != nil {
 		fix.Subjects = names(groups)

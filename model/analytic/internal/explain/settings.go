@@ -52,12 +52,12 @@ func (p *proposer) settingFix(how model.Change, replicas []int) (fix model.Impro
 }
 
 // settingKey returns a text that is the same for the settings that make one fix. A service survives the loss of a zone only
-// if no pod is pinned to it, and one volume can serve several services. Probes are like the other equal clauses.
+// if no pod is pinned to it, and one volume can serve several services. Probes and strategies are like other equal clauses.
 func (p *proposer) settingKey(fix model.Improvement) string {
 	switch {
 	case fix.Change == model.Unpin:
 		return fix.Affects[len(fix.Affects)-1].Name
-	case fix.Change == model.ShareVolume, fix.Change == model.AddCheck && p.mergesAlike:
+	case fix.Change == model.ShareVolume, fix.Change != model.Automate && p.mergesAlike:
 		return fix.Settings()[0].Text
 	}
 	return fmt.Sprint(fix.Settings())
@@ -75,4 +75,21 @@ func combined(fixes []model.Improvement) model.Improvement {
 	all.Edits = lists.Unique(all.Edits)
 	all.Affects = lists.Unique(all.Affects)
 	return all
+}
+
+// hasSettingFor reports whether a wish for c only restates a setting that all its parts have, as a shorter detection time does
+// for missing probes.
+func (p *proposer) hasSettingFor(c *candidate, wish model.Change) bool {
+	if c.parts == nil {
+		return false
+	}
+	how := model.AddCheck
+	if p.sys.Parts[c.parts[0]].Kind == model.ServiceItself {
+		how = model.NoDowntime
+	}
+	lacksIt := func(part int) bool {
+		return model.Improvement{Edits: p.text.Edits(how, []model.Pos{p.sys.Parts[part].Pos})}.Settings() == nil
+	}
+	isSame := how == model.AddCheck && wish == model.HalfDetect || how == model.NoDowntime && wish == model.HalfRepair
+	return isSame && !slices.ContainsFunc(c.parts, lacksIt)
 }
