@@ -49,7 +49,7 @@ func (g *Curves) Fits(width, height vg.Length) bool {
 
 // Narrow returns a size for a phone: phoneWidth, and the height of the plot plus that of the caption and the legend.
 func (g *Curves) Narrow() (width, height vg.Length) {
-	const plotHeight = 260
+	plotHeight := max(260, wrapTags(g.tags(anyTheme(), false), phoneWidth-2*Margin)+gap)
 	return phoneWidth, plotHeight + g.FrameHeight(phoneWidth, g.legend(anyTheme(), phoneWidth))
 }
 
@@ -135,7 +135,7 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 	}
 	x, y := g.spans()
 	tags := g.tags(t, namesEnds)
-	c.Max.X -= wrapTags(tags, c.Size())
+	c.Max.X -= fitTags(tags, c.Size())
 	a := g.axes(x, y, c.Size().X, c.Size().Y)
 	whole := a.newPlot(t)
 	flags, flagsHeight := placeFlags(g.XMarks, &g.X, a.x, whole.DataCanvas(c))

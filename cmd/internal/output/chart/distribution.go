@@ -33,7 +33,17 @@ func (g *Distribution) Fits(width, height vg.Length) bool {
 // Narrow returns a size for a phone: phoneWidth, and the height of the two plots plus that of the caption.
 func (g *Distribution) Narrow() (width, height vg.Length) {
 	const plotsHeight = 400
-	return phoneWidth, plotsHeight + g.FrameHeight(phoneWidth, nil)
+	return phoneWidth, plotsHeight + g.wrappedHeight(phoneWidth-2*Margin) + g.FrameHeight(phoneWidth, nil)
+}
+
+// wrappedHeight returns the height that the names of the marks take beyond their first lines.
+func (g *Distribution) wrappedHeight(width vg.Length) (height vg.Length) {
+	const axisLabels = 40 // the width of "100 %" with its gap
+	for _, m := range g.Marks {
+		lines := Font{Size: labelSize, Bold: m.Main}.WrapLabel(m.Name, width-axisLabels-2*flagPadding)
+		height += vg.Length(len(lines)-1) * flagHeight
+	}
+	return height
 }
 
 // Draw draws the chart on c. It returns false if there is no data or no room for both plots.
@@ -43,7 +53,8 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 		upperShare = 0.55 // of the height, for the survival function
 	)
 	c, ok := g.Frame(c, t, nil)
-	width, height := c.Max.X-c.Min.X, c.Max.Y-c.Min.Y
+	width := c.Size().X
+	height := c.Size().Y - g.wrappedHeight(width)
 	if !ok || height < minHeight || len(g.Above) == 0 {
 		return false
 	}
@@ -71,7 +82,12 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 	above, below := c, c
 	above.Min.Y = split + 2*gap
 	below.Max.Y = split - labelSize*leading
-	Font{Size: textSize, Color: t.Muted}.Write(c, vg.Point{X: c.Min.X, Y: split - 2}, Right, g.BinNote)
+	font := Font{Size: textSize, Color: t.Muted}
+	for i, line := range font.Wrap(g.BinNote, width) {
+		drop := vg.Length(i) * textSize * leading
+		font.Write(c, vg.Point{X: c.Min.X, Y: split - 2 - drop}, Right, line)
+		below.Max.Y = split - labelSize*leading - drop
+	}
 
 	upper, lower := top.newPlot(t), bottom.newPlot(t)
 	aligned := plot.Align([][]*plot.Plot{{upper}, {lower}}, draw.Tiles{Rows: 2, Cols: 1}, c)

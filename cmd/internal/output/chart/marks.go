@@ -102,17 +102,22 @@ func (g *Curves) tags(t *Theme, withLines bool) []tag {
 	return tags
 }
 
-// wrapTags breaks the names of the tags into lines, and returns the width of the margin that they take from an area.
-// If they would be too tall, each gets one line.
-func wrapTags(tags []tag, area vg.Point) (margin vg.Length) {
+// wrapTags breaks the names of the tags into lines, and returns the least height of an area that has room for them.
+func wrapTags(tags []tag, areaWidth vg.Length) (areaHeight vg.Length) {
 	const widthShare, heightShare = 0.25, 0.85
-	var height vg.Length
 	for i, k := range tags {
-		tags[i].lines = k.font.Wrap(k.name, widthShare*area.X)
-		height += tags[i].height()
+		tags[i].lines = k.font.Wrap(k.name, widthShare*areaWidth)
+		areaHeight += tags[i].height() / heightShare
 	}
+	return areaHeight
+}
+
+// fitTags wraps the tags, and returns the width of the margin that they take from an area. If they would be too tall,
+// each gets one line.
+func fitTags(tags []tag, area vg.Point) (margin vg.Length) {
+	areTooTall := wrapTags(tags, area.X) > area.Y
 	for i, k := range tags {
-		if height > heightShare*area.Y {
+		if areTooTall {
 			tags[i].lines = []string{k.font.Fit(k.name, maxNameShare*area.X)}
 		}
 		for _, line := range tags[i].lines {
@@ -152,10 +157,13 @@ func (p *curvePlot) drawTags(tags []tag) {
 // A flag is a vertical mark with its name, which is in one of the rows above the plot.
 type flag struct {
 	Mark
+	lines       []string  // the wrapped name, which takes a row for each line
 	x           vg.Length // of the line
 	left, right vg.Length // of the name, with its padding
-	row         int       // counted upward from 0
+	row         int       // of the last line, counted upward from 0
 }
+
+func (f flag) rowAbove() int { return f.row + len(f.lines) }
 
 const (
 	flagHeight  = labelSize * leading
@@ -172,9 +180,11 @@ func placeFlags(marks []Mark, axis *Axis, s span, plot draw.Canvas) (flags []fla
 			continue
 		}
 		font := Font{Size: labelSize, Bold: m.Main}
-		m.Name = font.Fit(m.Name, plot.Size().X-2*flagPadding)
-		width := font.Width(m.Name) + 2*flagPadding
-		f := flag{Mark: m, x: plot.X(at)}
+		f := flag{Mark: m, lines: font.WrapLabel(m.Name, plot.Size().X-2*flagPadding), x: plot.X(at)}
+		var width vg.Length
+		for _, line := range f.lines {
+			width = max(width, font.Width(line)+2*flagPadding)
+		}
 		f.left = f.x
 		if f.x+width > plot.Max.X {
 			f.left = max(f.x-width, plot.Min.X)
@@ -182,11 +192,11 @@ func placeFlags(marks []Mark, axis *Axis, s span, plot draw.Canvas) (flags []fla
 		f.right = f.left + width
 		for _, other := range flags {
 			if f.left < other.right && other.left < f.right {
-				f.row = max(f.row, other.row+1)
+				f.row = max(f.row, other.rowAbove())
 			}
 		}
 		flags = append(flags, f)
-		height = max(height, vg.Length(f.row+1)*flagHeight)
+		height = max(height, vg.Length(f.rowAbove())*flagHeight)
 	}
 	return flags, height
 }
@@ -199,7 +209,7 @@ func (p *curvePlot) drawFlags(t *Theme, flags []flag) {
 		if f.Main {
 			style = draw.LineStyle{Color: t.Ink, Width: 1.6}
 		}
-		top := bottomOf(f.row + 1)
+		top := bottomOf(f.rowAbove())
 		for _, other := range flags {
 			if other.left+1 < f.x && f.x < other.right-1 {
 				top = min(top, bottomOf(other.row))
@@ -208,6 +218,9 @@ func (p *curvePlot) drawFlags(t *Theme, flags []flag) {
 		p.StrokeLine2(style, f.x, p.Min.Y, f.x, top)
 		font := Font{Size: labelSize, Bold: f.Main, Color: t.Ink}
 		at := vg.Point{X: f.left + flagPadding, Y: font.baseline(bottomOf(f.row) + flagHeight/2)}
-		font.Write(p.Canvas, at, Right, f.Name)
+		for _, line := range slices.Backward(f.lines) {
+			font.Write(p.Canvas, at, Right, line)
+			at.Y += flagHeight
+		}
 	}
 }

@@ -96,9 +96,13 @@ func (g *Stacks) isVisible(series int) bool {
 	return slices.ContainsFunc(g.Bars, func(s Stack) bool { return series < len(s.Segments) && s.Segments[series].Amount >= least })
 }
 
-// namesLimit reports whether the name of a limit follows bar i. Adjacent bars with the same limit share the name.
-func (g *Stacks) namesLimit(i int) bool {
-	return g.Bars[i].Limit.At > 0 && (i == len(g.Bars)-1 || g.Bars[i+1].Limit != g.Bars[i].Limit)
+// limitLines returns the name of the limit below bar i, or nil. Adjacent bars with the same limit share the name.
+func (g *Stacks) limitLines(i int, width vg.Length) []string {
+	limit := g.Bars[i].Limit
+	if limit.At <= 0 || i+1 < len(g.Bars) && g.Bars[i+1].Limit == limit {
+		return nil
+	}
+	return Font{Size: labelSize, Bold: true}.WrapLabel(limit.Name, width)
 }
 
 // headingLines breaks the heading of a bar between its phrases, and within those that are too wide.
@@ -126,9 +130,7 @@ func (g *Stacks) height(width, bar vg.Length) vg.Length {
 	height := g.FrameHeight(width, g.legend())
 	for i, s := range g.Bars {
 		height += vg.Length(len(s.headingLines(width-2*Margin)))*headingHeight + bar + stackGap
-		if g.namesLimit(i) {
-			height += headingHeight
-		}
+		height += vg.Length(len(g.limitLines(i, width-2*Margin))) * headingHeight
 	}
 	return height
 }
@@ -191,12 +193,12 @@ func (g *Stacks) drawBars(c draw.Canvas, t *Theme, room vg.Length) {
 		if s.Limit.At > 0 {
 			c.StrokeLine2(draw.LineStyle{Color: t.Ink, Width: 2}, limit, bottom-stackGap, limit, top+overhang)
 		}
-		if g.namesLimit(i) {
+		for _, line := range g.limitLines(i, c.Size().X) {
 			bottom -= headingHeight
 			font := Font{Size: labelSize, Bold: true, Color: t.Ink}
-			width := font.Width(s.Limit.Name)
+			width := font.Width(line)
 			left := max(c.Min.X, min(limit-width/2, c.Max.X-width))
-			font.Write(c, vg.Point{X: left, Y: bottom + overhang}, Right, s.Limit.Name)
+			font.Write(c, vg.Point{X: left, Y: bottom + overhang}, Right, line)
 		}
 		top = bottom - stackGap - (room-height)/2
 	}

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 )
@@ -85,21 +86,24 @@ func (p *tablePlot) draw() {
 	for i, r := range p.table.Rows {
 		bottom := top - p.heights[i] - p.padding
 		font := Font{Size: p.nameSize, Bold: r.Bold || r.Heading, Color: p.theme.Ink}
+		lineHeight := p.nameSize * nameLeading
+		moreLines := vg.Length(len(p.names[i])-1) * lineHeight
+		writeName := func(at vg.Point, side text.XAlignment) {
+			for _, line := range p.names[i] {
+				font.Write(p.Canvas, at, side, line)
+				at.Y -= lineHeight
+			}
+		}
 		switch {
 		case r.Heading:
 			const descent = 4
-			font.Write(p.Canvas, vg.Point{X: p.Min.X, Y: bottom + descent}, Right, p.names[i][0])
+			writeName(vg.Point{X: p.Min.X, Y: bottom + descent + moreLines}, Right)
 			p.StrokeLine2(gridStyle(p.theme), p.Min.X, bottom, p.Max.X, bottom)
 		case p.nameWidth == 0:
-			font.Write(p.Canvas, vg.Point{X: p.Min.X, Y: top - p.nameSize}, Right, p.names[i][0])
-			p.drawValues(&r, bottom, top-p.nameSize*leading)
+			writeName(vg.Point{X: p.Min.X, Y: top - p.nameSize}, Right)
+			p.drawValues(&r, bottom, top-p.nameSize*leading-moreLines)
 		default:
-			lineHeight := p.nameSize * nameLeading
-			middle := (top + bottom + vg.Length(len(p.names[i])-1)*lineHeight) / 2
-			for _, line := range p.names[i] {
-				font.Write(p.Canvas, vg.Point{X: p.Min.X + p.nameWidth - gap, Y: font.baseline(middle)}, Left, line)
-				middle -= lineHeight
-			}
+			writeName(vg.Point{X: p.Min.X + p.nameWidth - gap, Y: font.baseline((top + bottom + moreLines) / 2)}, Left)
 			p.drawValues(&r, bottom, top)
 		}
 		top = bottom

@@ -15,8 +15,7 @@ const (
 	minFacetWidth  = 100
 	maxFacetsShare = 0.8 // of the width
 
-	rowNameLines   = 2 // the most lines that a name may take
-	facetNameLines = 4
+	rowNameLines = 2 // the most lines of a name in a roomy layout
 )
 
 // A tableLayout divides the width of a Table among its names, its plot and its columns.
@@ -71,17 +70,17 @@ func (g *Table) layOut(width, growth vg.Length) *tableLayout {
 		var lines []string
 		switch {
 		case r.Heading:
-			lines = []string{font.Fit(r.Name, width)}
+			lines = font.WrapLabel(r.Name, width)
 		case namesAbove:
-			lines = []string{font.Fit(r.Name, width)}
+			lines = font.WrapLabel(r.Name, width)
 			height += l.nameSize * leading
 		default:
 			lines = l.wrap(font, r.Name, nameRoom, rowNameLines)
-			height += vg.Length(len(lines)-1) * l.nameSize * nameLeading
 			for _, line := range lines {
 				l.nameWidth = max(l.nameWidth, font.Width(line)+gap)
 			}
 		}
+		height += vg.Length(len(lines)-1) * l.nameSize * nameLeading
 		l.names = append(l.names, lines)
 		l.heights = append(l.heights, height)
 		l.rowsHeight += height
@@ -97,23 +96,17 @@ func (g *Table) layOut(width, growth vg.Length) *tableLayout {
 	}
 	l.facetWidth = l.plotWidth / vg.Length(max(1, len(g.Facets)))
 	for _, f := range g.Facets {
-		name := l.wrap(Font{Size: labelSize, Bold: true}, f, l.facetWidth-gap, facetNameLines)
+		name := l.wrap(Font{Size: labelSize, Bold: true}, f, l.facetWidth-gap, maxLabelLines)
 		l.facetNames = append(l.facetNames, name)
 		l.above = max(l.above, vg.Length(len(name))*labelSize*leading+gap/2)
 	}
 	return l
 }
 
-// wrap breaks a name into at most n lines. If it has to cut the name, it clears l.isRoomy.
+// wrap breaks a name into lines. It clears l.isRoomy if that takes more than n lines, or breaks a word.
 func (l *tableLayout) wrap(font Font, name string, width vg.Length, n int) []string {
-	if font.Width(name) <= width {
-		return []string{name}
-	}
-	lines := font.Wrap(name, width)
-	if len(lines) > n {
-		lines = append(lines[:n-1], font.Fit(strings.Join(lines[n-1:], " "), width))
-	}
-	l.isRoomy = l.isRoomy && strings.Join(lines, " ") == name
+	lines := font.WrapLabel(name, width)
+	l.isRoomy = l.isRoomy && len(lines) <= n && strings.Join(lines, " ") == name
 	return lines
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"unicode"
 
 	stdfont "golang.org/x/image/font"
 	"gonum.org/v1/plot"
@@ -79,13 +80,33 @@ func (t Font) Fit(s string, width vg.Length) string {
 		return s
 	}
 	letters := []rune(s)
-	fitting := sort.Search(len(letters), func(last int) bool {
-		return last > 0 && t.Width(string(letters[:last+1])+"…") > width
-	})
-	return strings.TrimRight(string(letters[:fitting]), " ") + "…"
+	return strings.TrimRight(string(letters[:t.fitting(letters, "…", width)]), " ") + "…"
 }
 
-// Wrap breaks s at spaces into lines no wider than width. A word that is too wide is shortened.
+// fitting returns how many of the letters fit into width before a suffix, and at least one.
+func (t Font) fitting(letters []rune, suffix string, width vg.Length) int {
+	return sort.Search(len(letters), func(last int) bool {
+		return last > 0 && t.Width(string(letters[:last+1])+suffix) > width
+	})
+}
+
+// maxLabelLines is the number of lines beyond which a label is shortened, so that it leaves room for the data.
+const maxLabelLines = 4
+
+// WrapLabel is like Wrap, but returns from 1 to maxLabelLines lines. A label that fits stays as it is.
+func (t Font) WrapLabel(s string, width vg.Length) []string {
+	if t.Width(s) <= width || strings.TrimSpace(s) == "" {
+		return []string{s}
+	}
+	lines := t.Wrap(s, width)
+	if len(lines) > maxLabelLines {
+		const last = maxLabelLines - 1
+		lines = append(lines[:last], t.Fit(lines[last]+"…", width))
+	}
+	return lines
+}
+
+// Wrap breaks s into lines no wider than width: at spaces, and within a word that is too wide.
 func (t Font) Wrap(s string, width vg.Length) []string {
 	var lines []string
 	line := ""
@@ -98,12 +119,37 @@ func (t Font) Wrap(s string, width vg.Length) []string {
 		if line != "" {
 			lines = append(lines, line)
 		}
-		line = t.Fit(word, width)
+		pieces := t.breakWord(word, width)
+		lines = append(lines, pieces[:len(pieces)-1]...)
+		line = pieces[len(pieces)-1]
 	}
 	if line != "" {
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+// breakWord divides a word into pieces no wider than width. It prefers the joints of names and paths, as in
+// "db.availability" and "eu-west/orders".
+func (t Font) breakWord(word string, width vg.Length) (pieces []string) {
+	const maxPieces = 8 // A longer word is shortened.
+	for len(pieces) < maxPieces-1 && t.Width(word) > width {
+		letters := []rune(word)
+		end := t.fitting(letters, "", width)
+		if end == len(letters) {
+			break
+		}
+		for i := end; i > 1; i-- {
+			followsJoint := strings.ContainsRune("._-/", letters[i-1]) && unicode.IsLetter(letters[i])
+			if followsJoint || letters[i] == '(' || letters[i] == ' ' {
+				end = i
+				break
+			}
+		}
+		pieces = append(pieces, string(letters[:end]))
+		word = strings.TrimLeft(string(letters[end:]), " ")
+	}
+	return append(pieces, t.Fit(word, width))
 }
 
 // The words that stay on one line with the number before them, and with the number after them.

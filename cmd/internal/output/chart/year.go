@@ -19,7 +19,7 @@ type Year struct {
 type Month struct {
 	Days   []Severity
 	Value  string // follows the days
-	Miss   string // follows the value of a missed month, and may be shortened; "" for any other month
+	Miss   string // follows the value of a missed month, or goes below its days; "" for any other month
 	Amount string // follows Miss
 }
 
@@ -70,45 +70,94 @@ const (
 	minMonthHeight = labelSize * leading
 )
 
+// maxMissShare is the share of the width that the misses may take beside the days.
+const maxMissShare = 0.36
+
 // Size returns the default size.
 func (g *Year) Size() (width, height vg.Length) {
 	width = 760
-	return width, g.FrameHeight(width, g.legend(anyTheme())) + vg.Length(len(g.Months))*monthHeight
+	return width, g.height(width, monthHeight)
 }
+
+// Narrow returns the size of the chart on a phone.
+func (g *Year) Narrow() (width, height vg.Length) {
+	return phoneWidth, g.height(phoneWidth, minMonthHeight+2)
+}
+
+// height returns the height of the whole chart, if the days of a month have the given height.
+func (g *Year) height(width, month vg.Length) vg.Length {
+	_, missesHeight := g.missesBelow(width - 2*Margin)
+	return g.FrameHeight(width, g.legend(anyTheme())) + vg.Length(len(g.Months))*month + missesHeight
+}
+
+// missWidth returns the width that the misses need beside the days.
+func (g *Year) missWidth(font Font) (width vg.Length) {
+	for _, m := range g.Months {
+		if m.Miss != "" {
+			width = max(width, gap+font.Width(m.Miss)+font.Width(m.Amount)+1)
+		}
+	}
+	return width
+}
+
+// missesBelow returns the lines that go below the days of each month, and their total height. It returns nil if the
+// misses have room beside the days.
+func (g *Year) missesBelow(width vg.Length) (lines map[int][]string, height vg.Length) {
+	font := Font{Size: labelSize}
+	if g.missWidth(font) <= maxMissShare*width {
+		return nil, 0
+	}
+	lines = map[int][]string{}
+	for i, m := range g.Months {
+		if m.Miss != "" {
+			lines[i] = font.Wrap(m.Miss+m.Amount, width-g.nameWidth(font))
+			height += vg.Length(len(lines[i])) * labelSize * leading
+		}
+	}
+	return lines, height
+}
+
+func monthName(i int) string { return fmt.Sprintf("Month %d", i+1) }
+
+// nameWidth returns the width of the names of the months, with the gap after them.
+func (g *Year) nameWidth(font Font) vg.Length { return font.Width(monthName(len(g.Months)-1)) + gap }
 
 // Fits reports whether the rows have room at the given size.
 func (g *Year) Fits(width, height vg.Length) bool {
-	return height-g.FrameHeight(width, g.legend(anyTheme())) >= vg.Length(len(g.Months))*minMonthHeight
+	return g.height(width, minMonthHeight) <= height
 }
 
 // Draw draws the chart on c. It returns false if there is no room for it.
 func (g *Year) Draw(c draw.Canvas, t *Theme) bool {
 	const (
-		maxMissShare = 0.36 // of the width
-		minDayWidth  = 2
-		dayFill      = 0.84 // the share of a day's place that is colored
-		dayRadius    = 2
+		minDayWidth = 2
+		dayFill     = 0.84 // the share of a day's place that is colored
+		dayRadius   = 2
 	)
 	c, ok := g.Frame(c, t, g.legend(t))
-	height := c.Size().Y / vg.Length(len(g.Months))
+	months := vg.Length(len(g.Months))
+	below, missesHeight := g.missesBelow(c.Size().X)
+	if c.Size().Y-missesHeight < months*minMonthHeight { // A low picture has to shorten the misses.
+		below, missesHeight = nil, 0
+	}
+	height := (c.Size().Y - missesHeight) / months
 	font := Font{Size: min(labelSize, height*dayFill), Color: t.Muted}
-	monthName := func(i int) string { return fmt.Sprintf("Month %d", i+1) }
 	var valueWidth, missWidth vg.Length
 	for _, m := range g.Months {
 		valueWidth = max(valueWidth, font.Width(m.Value))
-		if m.Miss != "" {
-			missWidth = max(missWidth, gap+font.Width(m.Miss)+font.Width(m.Amount)+1)
-		}
 	}
-	missWidth = min(missWidth, maxMissShare*c.Size().X)
-	daysLeft := c.Min.X + font.Width(monthName(len(g.Months)-1)) + gap
+	if below == nil {
+		missWidth = min(g.missWidth(font), maxMissShare*c.Size().X)
+	}
+	daysLeft := c.Min.X + g.nameWidth(font)
 	valueLeft := c.Max.X - missWidth - valueWidth
 	width := (valueLeft - gap - daysLeft) / vg.Length(len(g.Months[0].Days))
 	if !ok || width < minDayWidth {
 		return false
 	}
+	top := c.Max.Y
 	for i, m := range g.Months {
-		middle := c.Max.Y - (vg.Length(i)+0.5)*height
+		middle := top - height/2
 		for j, s := range m.Days {
 			left := daysLeft + vg.Length(j)*width
 			day := rectangle(left, middle-dayFill*height/2, left+dayFill*width, middle+dayFill*height/2)
@@ -124,10 +173,17 @@ func (g *Year) Draw(c draw.Canvas, t *Theme) bool {
 		ink := Font{Size: font.Size, Color: t.Ink}
 		if m.Miss != "" {
 			ink.Color = t.Alarm
+		}
+		if m.Miss != "" && below == nil {
 			miss := ink.Fit(m.Miss, missWidth-gap-ink.Width(m.Amount)) + m.Amount
 			ink.Write(c, vg.Point{X: valueLeft + valueWidth + gap, Y: baseline}, Right, miss)
 		}
 		ink.Write(c, vg.Point{X: valueLeft, Y: baseline}, Right, m.Value)
+		top -= height
+		for _, line := range below[i] {
+			ink.Write(c, vg.Point{X: daysLeft, Y: top - 0.9*labelSize}, Right, line)
+			top -= labelSize * leading
+		}
 	}
 	return true
 }
