@@ -27,7 +27,8 @@ func measure(text string, size float64, bold bool) float64 {
 
 // New lays out g and returns it as a picture with a caption. It returns an error if the graph is too large.
 func New(g *graph.Graph, caption chart.Caption) (chart.Picture, error) {
-	layout, err := g.PlaceEitherWay(measure)
+	shown := wrapped(g, graph.MaxWidth)
+	layout, err := shown.PlaceEitherWay(measure)
 	if err != nil {
 		return nil, err
 	}
@@ -35,13 +36,39 @@ func New(g *graph.Graph, caption chart.Caption) (chart.Picture, error) {
 	if g.Outline != nil && layout.Width > widestPage {
 		return New(g.Outline, caption)
 	}
-	return &drawing{Caption: caption, Graph: g, layout: layout, children: g.Inside()}, nil
+	return &drawing{Caption: caption, Graph: shown, unwrapped: g, layout: layout, children: g.Inside()}, nil
+}
+
+// wrapped returns a copy of g whose names and details are broken into lines that fit into boxes of the given width.
+func wrapped(g *graph.Graph, boxWidth vg.Length) *graph.Graph {
+	wrap := func(font chart.Font, text string) []string {
+		if font.Width(text) <= boxWidth-graph.PadX { // Text may take up half of the padding.
+			return []string{text}
+		}
+		return font.WrapLabel(safe.Text(text), boxWidth-2*graph.PadX)
+	}
+	out := *g
+	out.Nodes = slices.Clone(g.Nodes)
+	for i, n := range g.Nodes {
+		box := &out.Nodes[i]
+		box.Heading = wrap(chart.Font{Size: graph.NameSize, Bold: true}, n.Name)
+		box.Lines = nil
+		for _, line := range n.Lines {
+			pieces := wrap(detailFont(nil), line)
+			if line == n.Loss {
+				box.Loss = pieces[0]
+			}
+			box.Lines = append(box.Lines, pieces...)
+		}
+	}
+	return &out
 }
 
 // A drawing is a graph with its layout and caption. It implements chart.Picture.
 type drawing struct {
 	chart.Caption
 	*graph.Graph
+	unwrapped    *graph.Graph // the source of other layouts; only New sets it
 	layout       *graph.Layout
 	children     [][]int // for each node, the nodes that are drawn inside it
 	fillsPicture bool    // the graph is magnified to fill a requested size
@@ -280,8 +307,11 @@ func writeNodeText(c draw.Canvas, n *graph.Node, box vg.Rectangle, ink, alarm co
 	center := (box.Min.X + box.Max.X) / 2
 	room := box.Max.X - box.Min.X - graph.PadX
 	nameFont := chart.Font{Size: graph.NameSize, Bold: true, Color: ink}
-	nameBaseline := box.Max.Y - graph.PadY - graph.NameSize*nameAscent
-	nameFont.Write(c, vg.Point{X: center, Y: nameBaseline}, chart.Centered, nameFont.Fit(safe.Text(n.Name), room))
+	var nameBaseline vg.Length
+	for i, line := range n.NameLines() {
+		nameBaseline = box.Max.Y - graph.PadY - graph.NameSize*(nameAscent+vg.Length(i)*graph.NameLead)
+		nameFont.Write(c, vg.Point{X: center, Y: nameBaseline}, chart.Centered, nameFont.Fit(safe.Text(line), room))
+	}
 
 	lineBottom := nameBaseline - graph.NameSize*nameDescent
 	for _, line := range n.Lines {

@@ -31,6 +31,6 @@ func (d *drawing) forPhone() *drawing {
 		return font.Wrap(safe.Text(text), vg.Length(width))
 	}
 	// Column rearranges the boxes to fit the width, and turns the edges into lines of text.
-	g, layout := d.Column(d.layout, measure, wrap, room)
+	g, layout := wrapped(d.unwrapped, room).Column(d.layout, measure, wrap, room)
 	return &drawing{Caption: d.Caption, Graph: g, layout: layout, children: g.Inside()}
 }

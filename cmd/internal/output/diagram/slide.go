@@ -37,12 +37,18 @@ func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	// readable is the smallest acceptable scale. The size of text in pixels is proportional to scale times zoom. Above
 	// maxReadableZoom, the scale may shrink as the zoom grows, so that the smallest text keeps its size.
 	readable := readableScale * float64(min(1, maxReadableZoom/zoom))
-	w, h := d.graphArea(width, height)
-	s := layoutSearch{full: d, width: width, height: height, best: d, area: w * h, measure: cachedMeasure()}
-	least := readable * leastScale / readableScale
+	// Without details, the names may shrink to the size that the details would have had.
+	const nameShrink = graph.LineSize / graph.NameSize
+	return d.newSearch(width, height).simplify(readable, readable*leastScale/readableScale, readable*nameShrink)
+}
+
+// simplify tries the versions that Arrange describes. It accepts the full graph at the scale readable, boxes with one
+// detail at least, and boxes without details at bareScale.
+func (s *layoutSearch) simplify(readable, least, bareScale float64) *drawing {
+	whole := s.full.unwrapped
 	const oneLine, noLines = 1, 0 // how many lines of details each node keeps
-	if d.Sideways {               // a block diagram
-		g := d.Graph
+	if whole.Sideways {           // a block diagram
+		g := whole
 		for !s.tryNarrowed(g, least) {
 			if g.Outline == nil {
 				if !s.tryNarrowed(g.Brief(oneLine), least) {
@@ -54,20 +60,18 @@ func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 		}
 		return s.best
 	}
-	closed := d.WithCopiesClosed()
-	if len(closed.Nodes) < len(d.Nodes) && s.tryNarrowed(d.Graph, readable) {
+	closed := whole.WithCopiesClosed()
+	if len(closed.Nodes) < len(whole.Nodes) && s.tryNarrowed(whole, readable) {
 		return s.best
 	}
 	if s.tryNarrowed(closed, readable) || s.tryNarrowed(closed.Brief(oneLine), least) {
 		return s.best
 	}
-	// Without details, the names may shrink to the size that the details would have had.
-	const nameShrink = graph.LineSize / graph.NameSize
 	bare := closed.Brief(noLines)
-	if sparse := bare.WithFewerEdges(); len(sparse.Edges) < len(bare.Edges) && s.tryNarrowed(sparse, readable*nameShrink) {
+	if sparse := bare.WithFewerEdges(); len(sparse.Edges) < len(bare.Edges) && s.tryNarrowed(sparse, bareScale) {
 		return s.best
 	}
-	if s.tryNarrowed(bare, readable*nameShrink) {
+	if s.tryNarrowed(bare, bareScale) {
 		return s.best
 	}
 	const maxKept, minKept = 200, 4
@@ -89,9 +93,15 @@ type layoutSearch struct {
 	measure       graph.Measure
 }
 
+func (d *drawing) newSearch(width, height vg.Length) *layoutSearch {
+	w, h := d.graphArea(width, height)
+	return &layoutSearch{full: d, width: width, height: height, best: d, area: w * h, measure: cachedMeasure()}
+}
+
 // try lays out g and, if that succeeds, stores the drawing in s.best. It reports whether the search is done. That is so
 // if the drawing fits at a scale of at least minScale, or if there is no room or no node to draw.
 func (s *layoutSearch) try(g *graph.Graph, minScale float64) (done bool) {
+	g = wrapped(g, graph.MaxWidth)
 	next := &drawing{Caption: s.full.Caption, Graph: g, children: g.Inside(), fillsPicture: true}
 	w, h := next.graphArea(s.width, s.height)
 	if w <= 0 || h <= 0 || len(g.Nodes) == 0 {

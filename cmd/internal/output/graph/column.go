@@ -29,7 +29,7 @@ func (g *Graph) Column(
 		n := g.Nodes[i]
 		n.Lines = slices.Clone(n.Lines)
 		if n.Parent != noParent {
-			n.Lines = append(n.Lines, "in "+g.Nodes[n.Parent].Name)
+			n.Lines = append(n.Lines, wrap("in "+g.Nodes[n.Parent].Name, width-2*PadX)...)
 			n.Parent = noParent
 		}
 		for relation, verb := range relationVerbs {

@@ -74,6 +74,7 @@ const (
 type Node struct {
 	ID       string // unique within the graph
 	Name     string
+	Heading  []string // Name, broken into lines; nil for one line
 	Lines    []string // details that are written below the name
 	Loss     string   // the one of Lines that names a failed member, or ""
 	Kind     Kind
@@ -103,6 +104,14 @@ type Node struct {
 	byComponent bool     // its title is the component, because its owner has other boxes that are no copies of it
 	indexVaries bool     // each copy of its frame has other members of the array
 	original    string   // the same for copies that are drawn apart; "" if it has no copies
+}
+
+// NameLines returns the name as it is drawn.
+func (n *Node) NameLines() []string {
+	if n.Heading != nil {
+		return n.Heading
+	}
+	return []string{n.Name}
 }
 
 // UncaptionedLines returns the details for a format without a caption, in which a share must name its service.

@@ -10,13 +10,14 @@ import (
 // Dimensions of a node's box, which holds the name and, below it, the lines of details.
 const (
 	NameSize = 13.0 // font size of the name
+	NameLead = 1.1  // distance between the lines of the name, as a multiple of its font size
 	LineSize = 10.5 // font size of the details
 	Lead     = 1.35 // distance between lines, as a multiple of the font size
 	PadX     = 10.0 // padding around the text
 	PadY     = 8.0
 	dotSize  = 6.0 // of a junction without a label
 	minWidth = 70.0
-	maxWidth = 340.0
+	MaxWidth = 340.0
 )
 
 // A Measure returns the width of a text in the given font size and weight.
@@ -87,13 +88,16 @@ func (l *Layout) TextBox(node int) Box {
 // ErrLarge is returned for a graph with too many nodes and edges to lay out.
 var ErrLarge = errors.New("the graph is too large to draw")
 
-// extent returns the size of the box that holds the node's text, within minWidth and maxWidth. A junction may be
+// extent returns the size of the box that holds the node's text, within minWidth and MaxWidth. A junction may be
 // narrower, and is a small dot if it has no name.
 func (n *Node) extent(measure Measure) size {
 	if n.Kind == Junction && n.Name == "" {
 		return size{width: dotSize, height: dotSize}
 	}
-	width := measure.nameWidth(n.Name)
+	width := 0.0
+	for _, l := range n.NameLines() {
+		width = max(width, measure.nameWidth(l))
+	}
 	for _, l := range n.Lines {
 		width = max(width, measure.detailWidth(l))
 	}
@@ -101,9 +105,9 @@ func (n *Node) extent(measure Measure) size {
 	if n.Kind != Junction {
 		width = max(width, minWidth)
 	}
-	const nameHeight = NameSize * 1.1
+	nameHeight := float64(len(n.NameLines())) * (NameSize * NameLead)
 	height := 2*PadY + nameHeight + float64(len(n.Lines))*LineSize*Lead
-	return size{width: min(width, maxWidth), height: height}
+	return size{width: min(width, MaxWidth), height: height}
 }
 
 // maxLine is the width above which a default layout is rearranged.
