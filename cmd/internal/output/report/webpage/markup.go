@@ -201,11 +201,11 @@ func (b *markup) facts(list []fact) {
 	b.put("</dl>\n")
 }
 
-// figure appends a figure element with a picture, and with its phone version if it has one.
+// figure appends a figure element with a picture, and with its versions for phones and for paper if it has them.
 func (b *markup) figure(f *figureBlock) {
 	var scrolls, wide, printed raw // optional attributes
-	if f.Paper != "" {
-		printed = ` data-paper="` + raw(f.Paper) + `"`
+	if f.Turned {
+		printed = ` data-paper="landscape"`
 	}
 	if f.Scrolls {
 		scrolls = ` class="scrolls" tabindex="0"`
@@ -219,6 +219,9 @@ func (b *markup) figure(f *figureBlock) {
 		b.put("<details class=\"narrow\">\n<summary>%s</summary>\n%s</details>\n", f.NarrowFold, f.Narrow)
 	case f.Narrow != "":
 		b.put("<div class=\"narrow\">%s</div>\n", f.Narrow)
+	}
+	if f.Printed != "" {
+		b.put("<div class=\"printed\">%s</div>\n", f.Printed)
 	}
 	b.put("</figure>\n")
 }

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 
+	"gonum.org/v1/plot/vg"
+
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/layout"
@@ -168,28 +170,13 @@ func foldedIfLong(title string, blocks []block) []block {
 // A fact is a labeled line, such as "Likely range".
 type fact struct{ Label, Text, Definition string }
 
-// A figureBlock is a picture. Narrow is set if the picture has another layout for phones.
+// A figureBlock is a picture. Narrow and Printed are set if it has another layout for phones or for paper.
 type figureBlock struct {
-	Wide, Narrow raw    // SVG elements
-	Width        int    // of Wide, in CSS pixels
-	Scrolls      bool   // the picture scrolls sideways instead of shrinking
-	NarrowFold   string // if set, Narrow is collapsed below this title
-	Paper        string // if set, the picture may fill a printed page of this orientation; see orientationOf
-}
-
-// orientationOf returns "landscape" if a picture is too wide to print well, and is larger on a turned page. Otherwise it
-// returns "portrait".
-func orientationOf(p chart.Picture) string {
-	const (
-		portraitWidth   = 680 // in CSS pixels, as page.css prints on A4
-		landscapeHeight = 600
-		leastScale      = 0.85 // at which the smallest text has 6 points
-	)
-	width, height := p.Size()
-	if scale := portraitWidth / width; scale < leastScale && scale < landscapeHeight/height {
-		return "landscape"
-	}
-	return "portrait"
+	Wide, Narrow, Printed raw    // SVG elements
+	Width                 int    // of Wide, in CSS pixels
+	Scrolls               bool   // the picture scrolls sideways instead of shrinking
+	NarrowFold            string // if set, Narrow is collapsed below this title
+	Turned                bool   // the picture is printed on a landscape page of its own
 }
 
 // A sourceLine is a numbered line of the model file.
@@ -300,21 +287,27 @@ const maxPictureWidth = 1100
 
 // figures renders each picture as inline SVG and returns a block for each. It records their colors in v.shades.
 func (v *pageData) figures(list []chart.Picture) []block {
+	inline := func(p chart.Picture, width, height vg.Length) raw {
+		element, shades := chart.Inline(p, width, height)
+		for _, s := range shades {
+			v.shades[s] = true
+		}
+		return raw(element)
+	}
 	var blocks []block
 	for _, p := range list {
 		width, height := p.Size()
-		element, shades := chart.Inline(p, width, height)
-		f := &figureBlock{Wide: raw(element), Width: int(width)}
+		f := &figureBlock{Wide: inline(p, width, height), Width: int(width)}
 		r, hasPhoneLayout := p.(chart.Responsive)
 		f.Scrolls = !hasPhoneLayout || f.Width > maxPictureWidth
 		if hasPhoneLayout {
 			width, height := r.Narrow()
-			element, more := chart.Inline(p, width, height)
-			f.Narrow = raw(element)
-			shades = append(shades, more...)
+			f.Narrow = inline(p, width, height)
 		}
-		for _, s := range shades {
-			v.shades[s] = true
+		redrawn, page := chart.ForPrint(p)
+		f.Turned = page.Turned
+		if redrawn != nil {
+			f.Printed = inline(redrawn, page.Width, page.Height)
 		}
 		blocks = append(blocks, block{Figure: f})
 	}
