@@ -1,7 +1,7 @@
 // Command page tests the page of `nines watch` in headless Chromium. It types a model, makes and fixes an error, drags
 // a slider, applies fixes, and changes and saves the file. It repeats this with the standalone page that
 // `go run ./cmd/page` wrote to FOLDER, and checks that neither page loses work or shows an old result. Finally it checks
-// the layout of HTML reports on screens of several widths.
+// the layout of HTML reports on screens of several widths, and their pictures on screens and on paper.
 //
 //	go run ./.ci/page [-run TEST] ./nines FOLDER [PICTURES]
 //
@@ -112,6 +112,7 @@ var tests = []struct {
 	{"hosted after damage", (*trial).testAfterDamagedLink},
 	{"hosted count", (*trial).testHostedCount},
 	{"reports", (*trial).testReports},
+	{"pictures", (*trial).testPictures},
 }
 
 // A trial is one run of the tests.
