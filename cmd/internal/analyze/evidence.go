@@ -10,7 +10,7 @@ import (
 
 // evidenceNotes says how much of the downtime of the lead of an imported model rests on unchecked inputs. It
 // ranks those inputs by their sensitivity only if the result has a likely range.
-func (a *Analyzer) evidenceNotes(ctx context.Context, results []model.Result, lead string, ranges foundRanges) []model.Diagnostic {
+func (a *Analyzer) evidenceNotes(ctx context.Context, results []model.Result, lead string) []model.Diagnostic {
 	evidence := pitfall.ReadEvidence(a.subject(nil), a.Variant.Set)
 	if evidence == nil {
 		return nil
@@ -20,7 +20,7 @@ func (a *Analyzer) evidenceNotes(ctx context.Context, results []model.Result, le
 		return nil
 	}
 	main := []model.Result{results[i]}
-	params := ranges.rankedParams[lead]
+	params := a.memory.rankedParams[lead]
 	if k := slices.IndexFunc(params, evidence.IsUnchecked); k >= 0 {
 		a.addSensitivity(ctx, main, params[k:k+1], false /* precise */) // if that fails, the note ranks the causes instead
 	}

@@ -58,9 +58,8 @@ type rangeOptions struct {
 
 // foundRanges describes the work of addRanges.
 type foundRanges struct {
-	relativeError float64             // the largest of any interpolated range
-	missing       []model.Diagnostic  // says why the first missing range is missing
-	rankedParams  map[string][]string // by target; see survey.rankedParams
+	relativeError float64            // the largest of any interpolated range
+	missing       []model.Diagnostic // says why the first missing range is missing
 }
 
 // roughError is the relative error of a range that the manual promises without a note.
@@ -77,9 +76,12 @@ func (f foundRanges) notes() []model.Diagnostic {
 
 // addRanges adds likely ranges to the values of results, in place. Copies of a result share those values.
 func (a *Analyzer) addRanges(ctx context.Context, results []model.Result, opts rangeOptions) foundRanges {
-	found := foundRanges{rankedParams: map[string][]string{}}
+	var found foundRanges
 	if !a.HasRanges() {
 		return found
+	}
+	if a.memory.rankedParams == nil {
+		a.memory.rankedParams = map[string][]string{}
 	}
 	for _, s := range a.samplers(results, opts.patient) {
 		v, err := s.ownSurvey(ctx)
@@ -90,7 +92,7 @@ func (a *Analyzer) addRanges(ctx context.Context, results []model.Result, opts r
 		for _, name := range s.names {
 			relativeError, missing := v.setRange(judge.ResultOf(results, name), opts.allMeasures)
 			found.relativeError = max(found.relativeError, relativeError)
-			found.rankedParams[name] = v.rankedParams(name)
+			a.memory.rankedParams[name] = v.rankedParams(name)
 			if missing != nil && ctx.Err() != nil { // the samples were cut short
 				missing = rangesUnknown(ctx.Err())
 			}

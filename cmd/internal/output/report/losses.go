@@ -33,10 +33,11 @@ func newLosses(losses []model.WriteLoss) []loss {
 	return out
 }
 
-// LossTables returns a table for each standby or store that can lose writes.
-func (r *Report) LossTables() []layout.Block {
+// LossTables returns a table for each standby or store that can lose writes, and the rates in them.
+func (r *Report) LossTables() ([]layout.Block, []summary.Shown) {
 	o := overview{Report: r}
-	return o.lossTables()
+	tables := o.lossTables()
+	return tables, o.shownValues
 }
 
 // lossTables is like LossTables, and adds the rates to o.shownValues.

@@ -69,7 +69,7 @@ func (r *Explained) Document(int) *layout.Document {
 		s := v.describe()
 		values = append(values, s.Shown...)
 		missing = append(missing, s.Missing...)
-		values = append(values, v.derivedValues()...)
+		values = slices.Concat(values, v.CauseValues(), v.FixValues())
 		blocks = append(blocks, v.blocks()...)
 	}
 	unmet, unmetValues := r.unmet()
@@ -152,35 +152,39 @@ func (r *Explained) unmet() (_ layout.Block, values []summary.Shown) {
 	return layout.Paragraphs(lines...), values
 }
 
-// derivedValues returns values that stand for the amounts of the causes and the fixes, so that the header is true for
-// those amounts too.
-func (v TargetView) derivedValues() []summary.Shown {
-	var values []summary.Shown
-	if v = v.OfLoss(); v.focused != nil {
-		rows, rest := judge.Causes(v.Budget, v.Each)
-		values = summary.TabulateLoss(v.focused, append(rows, rest)).Shown
-		for _, alike := range v.classifyFixes().helpful {
-			values = append(values, summary.Shown{Value: *alike[0].Value, Derived: true})
-		}
-		return values
+// CauseValues returns values that stand for the amounts of the causes, so that a stated accuracy is true for those too.
+func (v TargetView) CauseValues() []summary.Shown {
+	v = v.OfLoss()
+	rows, rest := judge.Causes(v.Budget, v.Each)
+	rows = append(rows, rest)
+	if v.focused != nil {
+		return summary.TabulateLoss(v.focused, rows).Shown
 	}
-	if v.hasDerivedValues() {
-		rows, rest := judge.Causes(v.Budget, v.Each)
-		rows = append(rows, rest)
-		values = append(summary.Tabulate(rows, v.totalDowntime()).Shown, summary.DerivedFrom(v.amountSource()))
-		values = append(values, v.OutsideServices().Shown...)
-		if outages, _ := v.Find(model.Outages); quantity.FormOf(outages) == quantity.Quiet {
-			values = append(values, summary.DerivedFrom(outages))
-		}
+	if !v.hasDerivedValues() {
+		return nil
 	}
+	values := append(summary.Tabulate(rows, v.totalDowntime()).Shown, summary.DerivedFrom(v.amountSource()))
+	values = append(values, v.OutsideServices().Shown...)
+	if outages, _ := v.Find(model.Outages); quantity.FormOf(outages) == quantity.Quiet {
+		values = append(values, summary.DerivedFrom(outages))
+	}
+	return values
+}
+
+// FixValues is like CauseValues for the effects of the fixes.
+func (v TargetView) FixValues() (values []summary.Shown) {
+	v = v.OfLoss()
 	for _, alike := range v.classifyFixes().helpful {
-		fix := alike[0]
-		if !IsSimulated(fix) {
-			continue
+		switch fix := alike[0]; {
+		case v.focused != nil:
+			values = append(values, summary.Shown{Value: *fix.Value, Derived: true})
+		case IsSimulated(fix):
+			amount := v.shownEffect(fix, v.savedShare(fix))
+			amount.Confidence = fix.Simulated.Confidence
+			values = append(values, summary.Shown{Value: amount, Derived: true})
+		case v.hasDerivedValues():
+			values = append(values, summary.DerivedFrom(v.amountSource()))
 		}
-		amount := v.shownEffect(fix, v.savedShare(fix))
-		amount.Confidence = fix.Simulated.Confidence
-		values = append(values, summary.Shown{Value: amount, Derived: true})
 	}
 	return values
 }
@@ -362,6 +366,7 @@ func (v TargetView) blocks() []layout.Block {
 func (v TargetView) SummaryBlock() layout.Block {
 	s := v.describe()
 	t := report.SummaryBlock(s, v.Diagnostics)
+	t.Shown = s.Shown
 	if !judge.HasMission(v.System) {
 		t.Footnotes = v.DefaultMission(s, v.Result)
 	}

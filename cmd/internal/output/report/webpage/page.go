@@ -199,7 +199,7 @@ func (v *pageData) layOut() {
 	v.Summary = v.firstScreen()
 	v.addSection("requirements", "Requirements", v.requirements())
 	v.addSection("scenarios", "Scenarios", v.scenarios())
-	v.addSection("data-loss", "Data loss", tableBlocks(v.Answer.LossTables()...))
+	v.addSection("data-loss", "Data loss", v.dataLoss())
 	v.addSection("causes", v.causesTitle(), v.perService(v.causes))
 	v.addSection("plan", v.planTitle(), append(v.wholePlan(), v.perService(v.plan)...))
 	v.addSection("architecture", "Architecture", v.architecture())

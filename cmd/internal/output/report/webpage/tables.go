@@ -120,6 +120,8 @@ func newHTMLTable(t layout.Block) *htmlTable {
 		list := htmlCells(t, row)
 		if isSubheading := len(row) == 1 && columns > 1; isSubheading {
 			list[0].Class = "group"
+		} else if i+1 < len(t.Rows) && isHeadingOf(row, t.Rows[i+1]) {
+			list = []cell{{Text: strings.TrimSpace(row[0]), Class: "group"}}
 		}
 		if t.Bars != nil {
 			list = append(list, barCell(t.Bars[i]))
@@ -127,6 +129,12 @@ func newHTMLTable(t layout.Block) *htmlTable {
 		out.Rows = append(out.Rows, list)
 	}
 	return out
+}
+
+// isHeadingOf reports whether a row has only a label, below which the next row is indented. A browser shows no indent.
+func isHeadingOf(row, next []string) bool {
+	indent := func(text string) int { return len(text) - len(strings.TrimLeft(text, " ")) }
+	return strings.Join(row[1:], "") == "" && indent(next[0]) > indent(row[0])
 }
 
 // htmlCells converts a row of t, or its headings, to cells for the page.
