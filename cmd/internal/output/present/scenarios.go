@@ -64,6 +64,9 @@ func Designs(ctx context.Context, designs []analyze.Design, services []string) (
 		for i, s := range list {
 			r.AddRow(service, &reports[i], newScenario(s))
 		}
+		if r.Diagnostics == nil { // One caveat is enough for all services.
+			r.Diagnostics = analyze.UnevenNotes(ctx, designs, list)
+		}
 	}
 	return r, nil
 }

@@ -17,6 +17,8 @@ type Designs struct {
 	Reports []Report    `json:"reports"` // the output for each file
 	Rows    []designRow `json:"designs"` // an entry for each compared service in each file; the first file is the base of downtime_change
 
+	Diagnostics Diagnostics `json:"diagnostics,omitempty"` // the notes on the comparison itself
+
 	Complete bool `json:"-"` // --all: keep every range
 }
 
@@ -74,9 +76,10 @@ func (d *Designs) CSV() string {
 	return ToCSV(rows)
 }
 
-// CSVNotes returns the diagnostics of all files, for which CSV has no place.
+// CSVNotes returns the notes of all files and of the comparison, for which CSV has no place.
 func (d *Designs) CSVNotes() []model.Diagnostic {
-	return lists.Filter(d.diagnostics(), func(n model.Diagnostic) bool { return n.Severity == model.Note })
+	notes := lists.Filter(d.diagnostics(), func(n model.Diagnostic) bool { return n.Severity == model.Note })
+	return append(notes, d.Diagnostics...)
 }
 
 // diagnostics returns the diagnostics of all files. Each summary starts with its file.
@@ -134,5 +137,6 @@ func (d *Designs) Document(width int) *layout.Document {
 	}
 	document := r.comparisonDocument(width, tables...)
 	document.Caveat = caveat
+	document.Blocks = append(document.Blocks, layout.Notes(d.Diagnostics))
 	return document
 }

@@ -1,0 +1,243 @@
+package analyze
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+
+	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/judge"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
+	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/words/written"
+	"nines/dsl/syntax"
+	"nines/model"
+)
+
+// This file finds comparisons that rank a stated availability, such as an SLA, against listed failures.
+
+// A contender is a design whose causes of downtime are known.
+type contender struct {
+	Design
+	result   model.Result
+	downtime model.Value
+	stated   map[string]float64 // the yearly downtime from each stated availability, by declared name
+
+	clauses map[string]*syntax.Availability // by declared name
+}
+
+// UnevenNotes returns a note if stated availabilities cause most of the downtime of a service in some designs, but not in
+// others. rows are those of CompareDesigns.
+func UnevenNotes(ctx context.Context, designs []Design, rows []ScenarioResult) []model.Diagnostic {
+	var stated, listed []contender
+	for i, d := range designs {
+		switch c, known := d.contender(ctx, rows[i].Result); {
+		case !known:
+		case c.isMostlyStated():
+			stated = append(stated, c)
+		default:
+			listed = append(listed, c)
+		}
+	}
+	if listed == nil {
+		return nil
+	}
+	byDowntime := func(x, y contender) int { return cmp.Compare(x.downtime.Value, y.downtime.Value) }
+	rival := slices.MinFunc(listed, byDowntime)
+	stated = lists.Filter(stated, func(c contender) bool { return c.largestBeside(rival) != "" })
+	if stated == nil {
+		return nil
+	}
+	advice := "Use a measured availability, or add failures such as operator errors."
+	if limit := slices.MinFunc(stated, byDowntime).breakEvenSentence(ctx, rival); limit != "" {
+		advice = limit + " " + advice
+	}
+	return []model.Diagnostic{{
+		Severity: model.Note,
+		Code:     "N240",
+		Summary: fmt.Sprintf("The comparison is uneven: stated availabilities cause most of the downtime of %s in %s, "+
+			"but not in %s. An SLA is a promise that includes the provider's mistakes, "+
+			"while listed failures include only what you listed.", rows[0].Result.Target.Name, filesOf(stated), filesOf(listed)),
+		Help: advice,
+	}}
+}
+
+func filesOf(list []contender) string {
+	var files []string
+	for _, c := range list {
+		files = append(files, c.Name())
+	}
+	return lists.And(files)
+}
+
+// contender returns d with the result r. It returns false if the yearly downtime or its causes are unknown.
+func (d Design) contender(ctx context.Context, r model.Result) (contender, bool) {
+	if judge.ResultOf(d.Evaluation.Results, r.Target.Name) == nil { // The evaluation has left out an inner service.
+		if found, err := d.Results(ctx, Question{Targets: []string{r.Target.Name}, LongRun: true, Causes: true}); err == nil {
+			r.Budget = found.Results[0].Budget
+		}
+	}
+	downtime, known := r.Find(model.Downtime)
+	if !known || len(r.Budget) == 0 || summary.Measure(summary.Describe(d.System, r)) == model.Reliability {
+		return contender{}, false
+	}
+	c := contender{Design: d, result: r, downtime: downtime, stated: map[string]float64{}, clauses: d.availabilityClauses()}
+	declared := map[string]string{} // by part with a stated availability
+	for i := range d.System.Parts {
+		p := &d.System.Parts[i]
+		if name := model.Unindexed(p.Template); p.Bought || c.clauses[name] != nil {
+			declared[p.Name] = name
+		}
+	}
+	for _, cost := range r.Budget {
+		if name, isStated := declared[cost.Subject()]; isStated && cost.Cause != model.DeploysCause {
+			c.stated[name] += cost.Share * downtime.Value
+		}
+	}
+	return c, true
+}
+
+// availabilityClauses returns the `availability` or `unavailability` of each component, failure domain and service that
+// has one, by declared name.
+func (a *Analyzer) availabilityClauses() map[string]*syntax.Availability {
+	if a.Source == nil {
+		return nil
+	}
+	index := a.Source.Index(a.Open)
+	found := map[string]*syntax.Availability{}
+	add := func(clauses []syntax.Clause, names ...*syntax.Name) {
+		for _, clause := range syntax.OfType[*syntax.Availability](clauses) {
+			for _, name := range names {
+				if declared, _ := index.At(name.Pos.Filename, name.Pos.Line, name.Pos.Column); declared != nil {
+					found[declared.Full] = clause
+				}
+			}
+		}
+	}
+	for file := range a.Texts {
+		statements := a.Source.Statements(file)
+		for _, c := range written.All[*syntax.Component](statements...) {
+			add(c.Clauses, append([]*syntax.Name{c.Name}, c.More...)...)
+		}
+		for _, s := range written.All[*syntax.Service](statements...) {
+			add(s.Clauses, s.Name)
+		}
+	}
+	return found
+}
+
+func (c contender) isMostlyStated() bool {
+	total := 0.0
+	for _, name := range slices.Sorted(maps.Keys(c.stated)) {
+		total += c.stated[name]
+	}
+	return total > c.downtime.Value/2
+}
+
+// largestBeside names the stated availability that adds most to the downtime of c, compared with that of rival. It is ""
+// if rival is charged about as much for each, as for a CDN that both designs need.
+func (c contender) largestBeside(rival contender) (largest string) {
+	most := 0.0
+	for _, name := range slices.Sorted(maps.Keys(c.stated)) {
+		if excess := c.stated[name] - rival.stated[name]; excess > most && excess > rival.stated[name] {
+			largest = name
+			most = excess
+		}
+	}
+	return largest
+}
+
+// breakEvenSentence says at which stated availability c and rival change places. It is "" if that is unknown.
+func (c contender) breakEvenSentence(ctx context.Context, rival contender) string {
+	clause := c.clauses[c.largestBeside(rival)]
+	if clause == nil || answer.Unranged(rival.downtime) {
+		return ""
+	}
+	names := lists.Filter(slices.Sorted(maps.Keys(c.clauses)), func(name string) bool { return c.clauses[name] == clause })
+	subject := lists.And(names)
+	ctx, cancel := answer.HalfTime(ctx)
+	defer cancel()
+	down, known := breakEven(c.downtimeWith(ctx, clause), rival.downtime)
+	limit := quantity.ShortShare(model.ProbOf(down).Not())
+	switch {
+	case !known:
+		return ""
+	case down == 0:
+		return fmt.Sprintf("%s has more downtime than %s at any availability of %s.", c.Name(), rival.Name(), subject)
+	case c.downtime.Value > rival.downtime.Value:
+		return fmt.Sprintf("%s would beat %s if the availability of %s were above about %s.", c.Name(), rival.Name(), subject, limit)
+	}
+	return fmt.Sprintf("%s would beat %s if the availability of %s were below about %s.", rival.Name(), c.Name(), subject, limit)
+}
+
+// downtimeWith returns a function that gives the yearly downtime of c if clause states another unavailability. The function
+// returns false if the solver has no quick answer with a known error.
+func (c contender) downtimeWith(ctx context.Context, clause *syntax.Availability) func(float64) (model.Value, bool) {
+	text := c.Editable(ctx)
+	at := syntax.Span{Pos: clause.Pos, EndPos: clause.Value.Extent().EndPos}.ModelPos()
+	engines := c.engines().For(answer.MissionComparison)
+	q := Question{Targets: []string{c.result.Target.Name}, Measures: []model.Measure{model.Downtime}, LongRun: true}
+	return func(down float64) (model.Value, bool) {
+		sys := text.Load([]model.Edit{{At: at, Text: "unavailability " + strconv.FormatFloat(down, 'f', -1, 64)}})
+		if sys == nil {
+			return model.Value{}, false
+		}
+		results, _, err := engines.Solve(ctx, sys, q)
+		if err != nil || len(results) == 0 {
+			return model.Value{}, false
+		}
+		v, known := results[0].Find(model.Downtime)
+		v = judge.Qualified(judge.ErrorBasis{Result: results[0]}, v)
+		return v, known && !answer.Unranged(v)
+	}
+}
+
+// breakEven returns the unavailability, to two digits, at which downtimeAt equals goal. It is 0 if the downtime is always
+// higher. known is false if the errors of the downtimes leave the result open.
+//
+// Above its floor, the downtime is nearly a power of the unavailability: the first for a single component, and the second
+// for a pair. So the secant method on their logarithms needs only a few steps.
+func breakEven(downtimeAt func(float64) (model.Value, bool), goal model.Value) (down float64, known bool) {
+	const (
+		negligible = 1e-15 // stands for 0, which would remove the failures and could make a model invalid
+		firstGuess = 1e-4
+		highest    = 0.5 // no provider states less
+		maxSteps   = 8
+		tolerance  = 0.002 // well below the second digit
+		maxError   = 0.2   // of the downtime above the floor, for "about"
+	)
+	floor, known := downtimeAt(negligible)
+	if !known || floor.Bounds().Low > goal.Bounds().High {
+		return 0, known
+	}
+	width := func(v model.Value) float64 { return v.Bounds().High - v.Bounds().Low }
+	wanted := goal.Value - floor.Value
+	down = firstGuess
+	var lastDown, lastExcess float64
+	for range maxSteps {
+		v, known := downtimeAt(down)
+		excess := v.Value - floor.Value
+		if !known || excess <= 0 || wanted <= 0 {
+			break
+		}
+		if math.Abs(excess/wanted-1) < tolerance {
+			rounded, _ := strconv.ParseFloat(strconv.FormatFloat(down, 'e', 1, 64), 64)
+			return rounded, width(goal)+width(v) <= maxError*wanted
+		}
+		power := 1.0
+		if lastDown > 0 {
+			power = math.Log(excess/lastExcess) / math.Log(down/lastDown)
+		}
+		lastDown, lastExcess = down, excess
+		down = min(highest, down*math.Pow(wanted/excess, 1/power))
+		if !(down > negligible) || down == lastDown {
+			break
+		}
+	}
+	return 0, false
+}
