@@ -7,6 +7,8 @@ import (
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -47,7 +49,7 @@ func (d Design) resultOf(ctx context.Context, service string) (model.Result, err
 		service = d.Evaluation.Subjects.Lead
 	}
 	if service == "" {
-		return model.Result{}, failure.Invalid("Add a `service` to the model.", "%s has no service to compare.", d.Name())
+		return model.Result{}, NothingToCompare(d.Name())
 	}
 	if r := judge.ResultOf(d.Evaluation.Results, service); r != nil {
 		return *r, nil
@@ -57,4 +59,21 @@ func (d Design) resultOf(ctx context.Context, service string) (model.Result, err
 		return model.Result{}, err
 	}
 	return found.Results[0], nil
+}
+
+// NothingToCompare returns the error for a design without a service.
+func NothingToCompare(file string) error {
+	return failure.Invalid("Add a `service` to the model.", "%s has no service to compare.", file)
+}
+
+// LeadWith makes the story lead with a compared service, if the model has it, and returns the story. Call it after Tell.
+func (a *Analyzer) LeadWith(service string) summary.Story {
+	story := *a.memory.story
+	if slices.Contains(compiled.TargetNames(a.System.Targets), service) {
+		story.Lead = service
+		story.Services = lists.Unique(slices.Concat([]string{service}, story.Services))
+	}
+	story.Compares = false
+	a.memory.story = &story
+	return story
 }

@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/cli"
 	"nines/cmd/internal/cli/build"
 	"nines/cmd/internal/cli/flagtype"
+	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/words/shell"
 )
@@ -23,30 +24,37 @@ type reportFlags struct {
 	sampleFlags
 	flags    *pflag.FlagSet // all flags of the command, from which commandLine reads their texts
 	simulate bool           // add simulated distributions of downtime and outage length
+	to       flagtype.Share // the availability to reach
 }
 
 // ReportCommand defines `nines report`.
 func ReportCommand(p *cli.Program) *cobra.Command {
 	f := &reportFlags{}
 	c := &cobra.Command{
-		Use:   "report FILE",
+		Use:   "report FILE...",
 		Short: "Write a self-contained HTML report",
 		Long: `report writes one HTML page about a model. Its first screen is a summary for
 managers: availability, downtime, time to failure, the largest causes and what
 to do next. The details follow: requirements, causes of downtime, a plan to
 reach the SLO, architecture diagrams, all services, risk over time, and inputs.
 
+Several files are compared on one page, with the same service and base as in
+nines eval. It says which designs meet their SLO, or the target of --to, and
+shows the causes, single points of failure, cost and diagram of each.
+
 The page needs no network and no JavaScript, so you can email it or print it.
 
 report exits with 0 even if a requirement is missed. Use nines check in CI.`,
 		Example: `  nines report shop.nines -o shop.html
+  nines report one-region.nines two-regions.nines --to 99.99% -o review.html
   nines report shop.nines --simulate --window 30d -o shop.html
   nines report --scenario "black friday" --system checkout -o checkout.html`,
-		Args: cli.OneModel,
+		Args: cli.SomeModels,
 	}
 	f.ModelFlags.Bind(c)
 	f.flags = c.Flags()
 	f.flags.BoolVar(&f.simulate, "simulate", false, "add a typical year, and simulated distributions of downtime and outage length")
+	f.flags.Var(&f.to, "to", "show the plan of nines improve that reaches the availability `P`, such as 99.99%")
 	f.sampleFlags.bind(c)
 	f.LimitFlags.Bind(c)
 	f.BindFile(c)
@@ -63,6 +71,10 @@ func writeReport(p *cli.Program, files []string, f *reportFlags) error {
 	if err := f.sampleFlags.check(); err != nil {
 		return err
 	}
+	opts := present.PageOptions{Simulate: f.simulate, Runs: f.runs, Window: f.window.Seconds, Allowed: f.to.Complement()}
+	if len(load.GroupByModel(files)) > 1 {
+		return writeReview(p, files, f, opts)
+	}
 	a, err := p.Load(files, &f.ModelFlags)
 	if err != nil {
 		return err
@@ -70,7 +82,6 @@ func writeReport(p *cli.Program, files []string, f *reportFlags) error {
 	a.Limits = f.Limits
 	a.Seed = f.seed
 	defer p.ShowEarlyAnswer(a)()
-	opts := present.PageOptions{Simulate: f.simulate, Runs: f.runs, Window: f.window.Seconds}
 	// After an interruption, there can be both an incomplete page and an error.
 	page, pageErr := present.Page(p.Ctx, a, opts)
 	if page == nil {
@@ -85,6 +96,30 @@ func writeReport(p *cli.Program, files []string, f *reportFlags) error {
 	return cmp.Or(p.Write(f.File, text.Bytes()), pageErr)
 }
 
+// writeReview builds the HTML report on several designs and writes it.
+func writeReview(p *cli.Program, files []string, f *reportFlags, opts present.PageOptions) error {
+	f.Components = true // as in eval
+	designs, services, err := p.LoadDesigns(files, f.ModelFlags)
+	if err != nil {
+		return err
+	}
+	for _, d := range designs {
+		d.Limits = f.Limits
+		d.Seed = f.seed
+	}
+	review, err := present.Review(p.Ctx, designs, services, opts)
+	if err != nil {
+		return err
+	}
+	review.Version = build.Version()
+	review.Command = f.commandLine(files)
+	var text bytes.Buffer
+	if err := review.HTML(&text); err != nil {
+		return err
+	}
+	return p.Write(f.File, text.Bytes())
+}
+
 // commandLine returns the command that reproduces the page, without --output. File names and the values of flags are
 // quoted for a shell.
 func (f *reportFlags) commandLine(files []string) string {
@@ -92,7 +127,7 @@ func (f *reportFlags) commandLine(files []string) string {
 	for _, file := range files {
 		words = append(words, shell.File(file))
 	}
-	words = append(words, f.flagWords("scenario", "set", "system", "at", "mission")...)
+	words = append(words, f.flagWords("scenario", "set", "system", "at", "mission", "to")...)
 	if f.simulate {
 		words = append(words, "--simulate")
 		words = append(words, f.flagWords("runs", "window")...)

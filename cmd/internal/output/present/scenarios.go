@@ -55,6 +55,11 @@ func Designs(ctx context.Context, designs []analyze.Design, services []string) (
 	for _, d := range designs {
 		reports = append(reports, *Evaluation(d.Analyzer, d.Evaluation, nil))
 	}
+	return compareDesigns(ctx, designs, reports, services)
+}
+
+// compareDesigns is Designs for a caller that has the report on each design.
+func compareDesigns(ctx context.Context, designs []analyze.Design, reports []report.Report, services []string) (*report.Designs, error) {
 	r := report.NewDesigns(reports)
 	for _, service := range services {
 		list, err := analyze.CompareDesigns(ctx, designs, service)

@@ -40,6 +40,15 @@ func (d *Designs) AddRow(compared string, r *Report, s Scenario) {
 	d.Rows = append(d.Rows, designRow{File: r.File, Compared: compared, scenarioResult: row})
 }
 
+// SetTarget gives the rows of a file their verdicts on the target of `report --to`.
+func (d *Designs) SetTarget(file string, verdicts []Requirement) {
+	for i, row := range d.Rows {
+		if row.File == file {
+			d.Rows[i].target = lists.Filter(verdicts, func(q Requirement) bool { return q.Name == row.Name })
+		}
+	}
+}
+
 // ShowAll makes a comparison that was read from JSON show every range.
 func (d *Designs) ShowAll() { d.Complete = true }
 
@@ -98,16 +107,26 @@ func (d *Designs) diagnostics() []model.Diagnostic {
 func (d *Designs) atRisk(row designRow) []string {
 	i := slices.IndexFunc(d.Reports, func(r Report) bool { return r.File == row.File })
 	var texts []string
-	for _, q := range slices.Concat(row.SLOs, row.Others) {
+	for _, q := range slices.Concat(row.target, row.SLOs, row.Others) {
 		if i >= 0 && d.Reports[i].RowOf(&q).AtRisk() {
 			texts = append(texts, q.DisplayText())
 		}
 	}
-	return texts
+	return lists.Unique(texts)
 }
 
 // Document lays out a table for each compared service, in the given width.
 func (d *Designs) Document(width int) *layout.Document {
+	document := d.joint().comparisonDocument(width, d.Tables()...)
+	for i := range d.Reports {
+		document.Caveat = cmp.Or(document.Caveat, d.Reports[i].caveat())
+	}
+	document.Blocks = append(document.Blocks, layout.Notes(d.Diagnostics))
+	return document
+}
+
+// joint returns a report with the results and the diagnostics of all files.
+func (d *Designs) joint() *Report {
 	first := &d.Reports[0]
 	r := &Report{
 		Header:      d.Header,
@@ -115,15 +134,17 @@ func (d *Designs) Document(width int) *layout.Document {
 		Diagnostics: d.diagnostics(),
 		Complete:    d.Complete,
 	}
-	caveat := ""
 	for i := range d.Reports {
 		r.Seed = cmp.Or(r.Seed, d.Reports[i].Seed)
 		r.Results = slices.Concat(r.Results, d.Reports[i].Results)
-		caveat = cmp.Or(caveat, d.Reports[i].caveat())
 	}
-	var tables []*Report
+	return r
+}
+
+// Tables returns a report for each compared service, whose scenarios are the files.
+func (d *Designs) Tables() (tables []*Report) {
 	for _, rows := range lists.Group(d.Rows, func(row designRow) string { return row.Compared }) {
-		table := *r
+		table := d.joint()
 		table.compared = rows[0].Compared
 		for _, row := range rows {
 			row.Scenario = FileName(row.File)
@@ -133,10 +154,7 @@ func (d *Designs) Document(width int) *layout.Document {
 			}
 			table.Scenarios = append(table.Scenarios, row.scenarioResult)
 		}
-		tables = append(tables, &table)
+		tables = append(tables, table)
 	}
-	document := r.comparisonDocument(width, tables...)
-	document.Caveat = caveat
-	document.Blocks = append(document.Blocks, layout.Notes(d.Diagnostics))
-	return document
+	return tables
 }

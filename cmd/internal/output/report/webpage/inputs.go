@@ -16,12 +16,19 @@ import (
 // This file builds the blocks of the HTML report that show the inputs of the model.
 
 // inputs lists what the results depend on: the warnings and notes, the params and their effect, and the failure data.
-func (v *pageData) inputs() []block {
-	var blocks []block
+func (v *pageData) inputs() []block { return append(v.modelNotes(), v.inputTables()...) }
+
+// modelNotes lists the warnings and notes about the model.
+func (v *pageData) modelNotes() []block {
 	if notes, _ := v.notes(); len(notes) > 0 {
-		blocks = append(blocks, block{Notes: notes})
+		return []block{{Notes: notes}}
 	}
-	blocks = append(blocks, foldedIfLong("All params", tableBlocks(v.params()))...)
+	return nil
+}
+
+// inputTables lists the params and their effect, and the failure data.
+func (v *pageData) inputTables() []block {
+	blocks := foldedIfLong("All params", tableBlocks(v.params()))
 	sensitivity := func(t explained.TargetView) []block { return tableBlocks(t.SensitivityTable()) }
 	blocks = append(blocks, v.perService(sensitivity)...)
 	return append(blocks, foldedIfLong("All failure data", tableBlocks(v.statements(), v.basicEvents()))...)

@@ -93,6 +93,7 @@ func (b *markup) page(v *pageData) {
 	for _, s := range v.Sections {
 		b.put("<section id=\"%s\" aria-labelledby=\"%s-title\">\n", s.ID, s.ID)
 		b.put("<h2 id=\"%s-title\">%s</h2>\n", s.ID, s.Title)
+		b.placeText = s.placeText
 		b.blocks(s.Blocks)
 		b.put("</section>\n")
 	}
@@ -103,7 +104,6 @@ func (b *markup) page(v *pageData) {
 // firstScreen appends the summary at the top of the page: the conclusion, tiles, warnings, facts, panels and a
 // footnote.
 func (b *markup) firstScreen(s *firstScreen) {
-	const longValue = 12 // letters that fit into a tile at the full size
 	if c := s.Conclusion; c != nil {
 		b.put("<div class=\"conclusion %s\">\n<p><strong>%s</strong> %s</p>\n",
 			c.Class, c.Verdict, keepPercent(c.Reason))
@@ -113,19 +113,11 @@ func (b *markup) firstScreen(s *firstScreen) {
 		}
 		b.put("</div>\n")
 	}
-	class := "tiles"
-	if slices.ContainsFunc(s.Tiles, func(t tile) bool { return layout.Width(t.Value) > longValue }) {
-		class = "tiles long"
+	if s.Comparison != nil {
+		b.blocks(s.Comparison)
+	} else {
+		b.tiles(s.Tiles)
 	}
-	b.put("<ul class=\"%s\" aria-label=\"Key numbers\">\n", class)
-	for _, t := range s.Tiles {
-		b.put("<li")
-		b.putIfSet(` class="%s"`, t.Class)
-		b.put("><strong>%s</strong> <span>%s</span>", t.Value, t.Label)
-		b.putIfSet(" <small>%s</small>", safe.Text(t.Detail))
-		b.put("</li>\n")
-	}
-	b.put("</ul>\n")
 	for _, d := range s.Caveat.Diagnostics {
 		b.put("<p class=\"caution\"><b>%s.</b> %s</p>\n", summary.UpperFirst(s.Caveat.Label), withCode(safe.Text(d.Summary)))
 	}
@@ -144,6 +136,24 @@ func (b *markup) firstScreen(s *firstScreen) {
 		b.put("</div>\n")
 	}
 	b.put("<p class=\"muted\">%s</p>\n", s.Footnote)
+}
+
+// tiles appends the list of key numbers.
+func (b *markup) tiles(list []tile) {
+	const longValue = 12 // letters that fit into a tile at the full size
+	class := "tiles"
+	if slices.ContainsFunc(list, func(t tile) bool { return layout.Width(t.Value) > longValue }) {
+		class = "tiles long"
+	}
+	b.put("<ul class=\"%s\" aria-label=\"Key numbers\">\n", class)
+	for _, t := range list {
+		b.put("<li")
+		b.putIfSet(` class="%s"`, t.Class)
+		b.put("><strong>%s</strong> <span>%s</span>", t.Value, t.Label)
+		b.putIfSet(" <small>%s</small>", safe.Text(t.Detail))
+		b.put("</li>\n")
+	}
+	b.put("</ul>\n")
 }
 
 // blocks appends the HTML for each block in list.

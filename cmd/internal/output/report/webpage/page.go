@@ -32,11 +32,12 @@ import (
 type Page struct {
 	Answer     *report.Report       // the results of every service and system, with a headline unless it is a fault tree
 	Required   *checks.Checks       // the verdicts on the requirements
+	Target     []report.Requirement // the verdicts on the target of --to, the worst first; may be nil
 	Explained  *explained.Explained // the causes of downtime, the headline services first
 	Story      summary.Story
 	Lead       string          // the headline service that the summary starts with; "" if it only compares them
 	Fixes      Fixes           // for Lead
-	Improved   *plans.Improved // plans to reach the SLO or the next nine; may be nil
+	Improved   *plans.Improved // plans to reach the target, the SLO or the next nine; may be nil
 	Simulated  *report.Report  // the distributions; may be nil
 	Overview   []chart.Picture // charts of all services and scenarios
 	Graphs     []Graph         // the architecture
@@ -98,7 +99,12 @@ var pageStyle string
 func (p *Page) HTML(w io.Writer) error {
 	v := &pageData{Page: p, source: sourceLines(p.Source), shades: map[chart.Shade]bool{}}
 	v.layOut()
-	b := markup{sourceLines: len(v.source), placeText: v.Answer.PlaceText}
+	return v.write(w)
+}
+
+// write writes a page that has been laid out.
+func (v *pageData) write(w io.Writer) error {
+	b := markup{sourceLines: len(v.source)}
 	b.page(v)
 	_, err := io.WriteString(w, b.String())
 	return err
@@ -121,6 +127,8 @@ type pageData struct {
 type section struct {
 	ID, Title string
 	Blocks    []block
+
+	placeText func(model.Pos) string // of the model that the section is about
 }
 
 // A block is a piece of a section. Its fields are written in this order, and most blocks set only one.
@@ -236,7 +244,7 @@ func (v *pageData) setTitle() {
 // addSection appends a section with the given id, title and blocks to the HTML page, unless there are no blocks.
 func (v *pageData) addSection(id, title string, blocks []block) {
 	if len(blocks) > 0 {
-		v.Sections = append(v.Sections, section{ID: id, Title: title, Blocks: blocks})
+		v.Sections = append(v.Sections, section{ID: id, Title: title, Blocks: blocks, placeText: v.Answer.PlaceText})
 	}
 }
 

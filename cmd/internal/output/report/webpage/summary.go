@@ -21,6 +21,7 @@ import (
 type firstScreen struct {
 	Conclusion *conclusion // may be nil
 	Tiles      []tile
+	Comparison []block // of several designs, in place of the tiles
 	Caveat     summary.Caveat
 	Facts      []summary.Line // such as the likely range and the cost
 	Panels     []block        // the causes and the fixes side by side, and the chart of a comparison

@@ -1,0 +1,206 @@
+package webpage
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/judge"
+	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
+)
+
+// A Review is the content of the HTML report on several designs. The first is the base of the comparison.
+type Review struct {
+	Designs []Design
+	Table   *report.Designs
+	Charts  []chart.Picture
+	Version string // of nines
+	Command string // the command line that reproduces the page
+}
+
+// A Design is the part of a Review that is about one model.
+type Design struct {
+	*Page
+	Services []string // those that are compared
+}
+
+// HTML writes the review: a conclusion, the table and the chart, and then a section for each design.
+func (r *Review) HTML(w io.Writer) error {
+	tables := r.Table.Tables()
+	v := &pageData{Page: &Page{Version: r.Version, Command: r.Command}, shades: map[chart.Shade]bool{}}
+	v.Title = fmt.Sprintf("%d designs for %s", len(r.Designs), r.subject())
+	v.Subtitle = strings.Join(tables[0].InputPhrases(), " · ")
+	v.Summary = firstScreen{Conclusion: r.conclusion(), Footnote: predictionNotice}
+	for _, t := range tables {
+		v.Summary.Comparison = append(v.Summary.Comparison, comparisonBlocks(t)...)
+	}
+	v.Summary.Comparison = slices.Concat(v.Summary.Comparison, r.caveats(), v.figures(r.Charts))
+	for i, d := range r.Designs {
+		own := &pageData{Page: d.Page, shades: v.shades}
+		own.addSection(fmt.Sprint("design-", i+1), d.title(), own.designBlocks())
+		v.Sections = append(v.Sections, own.Sections...)
+	}
+	return v.write(w)
+}
+
+// subject names the compared services.
+func (r *Review) subject() string {
+	var labels []string
+	for _, name := range r.Designs[0].Services {
+		labels = append(labels, r.Designs[0].Answer.ServiceLabel(name))
+	}
+	return lists.And(labels)
+}
+
+func (d Design) file() string { return report.FileName(d.Answer.File) }
+
+// title names the file, as the table does, and then the model.
+func (d Design) title() string {
+	return strings.Join(lists.WithoutEmpty(d.file(), safe.Text(d.Answer.Model)), ": ")
+}
+
+// designBlocks returns the section of a review on one design.
+func (v *pageData) designBlocks() []block {
+	v.explained = v.Explained.WithCopiesMerged()
+	blocks := slices.Concat(v.perService(v.causes), v.modelNotes())
+	if plan := v.wholePlan(); plan != nil {
+		blocks = slices.Concat(blocks, []block{{Head: v.planTitle()}}, plan)
+	}
+	return slices.Concat(
+		blocks,
+		v.architecture(),
+		v.perService(v.distributions),
+		folded("Requirements", v.requirements()),
+		folded("Data loss", v.dataLoss()),
+		folded("Inputs and assumptions", v.inputTables()),
+		folded("How the results were calculated", v.solverDetails()),
+	)
+}
+
+// caveats returns the doubts about the comparison, and those that each design has beside its own headline.
+func (r *Review) caveats() []block {
+	var cautions []string
+	for _, d := range r.Designs {
+		caveat := summary.CaveatOf(d.Answer.Diagnostics, d.Answer.HeadlineServices()...)
+		for _, reason := range caveat.Diagnostics {
+			cautions = append(cautions, d.file()+" "+caveat.Label+". "+safe.Text(reason.Summary))
+		}
+	}
+	return append(tableBlocks(layout.Notes(r.Table.Diagnostics)), block{Text: cautions})
+}
+
+// goals returns the requirements by which the conclusion judges d: the target, or else the SLOs of the compared services,
+// or else their other requirements.
+func (d Design) goals() []report.Requirement {
+	if d.Target != nil {
+		return d.Target
+	}
+	var all []model.Verdict
+	for _, name := range d.Services {
+		all = append(all, d.Story.About(name).Verdicts...)
+	}
+	if slos := lists.Filter(all, func(v model.Verdict) bool { return judge.IsSLO(d.Story.System, v.Requirement) }); slos != nil {
+		all = slos
+	}
+	return report.NewRequirements(all, d.Story.System)
+}
+
+// standings has the verdicts on a design in the order of the conclusion, from the best to the worst.
+var standings = []struct {
+	status    model.Status
+	one, many string // the verb, for one design and for several
+}{
+	{model.Pass, "meets", "meet"},
+	{judge.AtRisk, "is at risk of missing", "are at risk of missing"},
+	{model.Undecided, "may miss", "may miss"},
+	{model.Fail, "misses", "miss"},
+}
+
+// standing returns the index in standings of the worst verdict on the goals of d, or -1 if it has none.
+func (d Design) standing() int {
+	worst := -1
+	for _, q := range d.goals() {
+		status := q.Status
+		if status == model.Pass && d.Answer.RowOf(&q).AtRisk() {
+			status = judge.AtRisk
+		}
+		for i, s := range standings {
+			if s.status == status {
+				worst = max(worst, i)
+			}
+		}
+	}
+	return worst
+}
+
+// sharedGoal names the goal of the designs that have any, as in "the SLO of 99.9 %". It is "" if their goals differ.
+func (r *Review) sharedGoal() string {
+	var names []string
+	for _, d := range r.Designs {
+		for _, q := range d.goals() {
+			switch {
+			case d.Target != nil:
+				names = append(names, "the target of "+goalOf(&q))
+			case q.LimitsAverage():
+				names = append(names, "the "+sloName(&q))
+			default:
+				names = append(names, "“"+q.DisplayText()+"”")
+			}
+		}
+	}
+	if names = lists.Unique(names); len(names) == 1 {
+		return names[0]
+	}
+	return ""
+}
+
+// conclusion says in one sentence which designs meet their goals.
+func (r *Review) conclusion() *conclusion {
+	files := map[int][]string{} // by standing
+	for _, d := range r.Designs {
+		files[d.standing()] = append(files[d.standing()], d.file())
+	}
+	if len(files[-1]) == len(r.Designs) {
+		return &conclusion{Verdict: "No SLO is set for " + r.subject() + ".", Reason: "There is no target to compare the designs with."}
+	}
+	c := &conclusion{}
+	shared := r.sharedGoal()
+	var clauses []string
+	for i, s := range standings {
+		subject, verb, goal := lists.And(files[i]), s.many, "their own requirements"
+		switch len(files[i]) {
+		case 0:
+			continue
+		case 1:
+			verb, goal = s.one, "its own requirements"
+		case len(r.Designs):
+			subject, verb, goal = "Every design", s.one, "its own requirements"
+		}
+		if clauses == nil { // The best design decides the color.
+			c.Class = statusClass(s.status, false)
+			if s.status == judge.AtRisk {
+				c.Class = statusClass(model.Pass, true)
+			}
+		}
+		switch {
+		case shared != "" && clauses == nil:
+			goal = shared
+		case shared != "":
+			goal = "it"
+		}
+		clauses = append(clauses, subject+" "+verb+" "+goal)
+	}
+	sentence := strings.Join(lists.WithoutEmpty(clauses[0], strings.Join(clauses[1:], ", and ")), ", while ")
+	c.Verdict = keepPercent(sentence) + "."
+	if files[-1] != nil {
+		c.Reason = "No SLO is set in " + lists.Or(files[-1]) + "."
+	}
+	return c
+}
