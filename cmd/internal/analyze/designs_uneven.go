@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
@@ -27,52 +28,46 @@ type contender struct {
 	result   model.Result
 	downtime model.Value
 	stated   map[string]float64 // the yearly downtime from each stated availability, by declared name
+	listed   float64            // the yearly downtime from all other causes
 
 	clauses map[string]*syntax.Availability // by declared name
 }
 
-// UnevenNotes returns a note if stated availabilities cause most of the downtime of a service in some designs, but not in
-// others. rows are those of CompareDesigns.
+// UnevenNotes returns a note if stated availabilities cause most of the downtime of a service in one design, where another
+// has listed failures. rows are those of CompareDesigns.
 func UnevenNotes(ctx context.Context, designs []Design, rows []ScenarioResult) []model.Diagnostic {
-	var stated, listed []contender
+	var all []contender
 	for i, d := range designs {
-		switch c, known := d.contender(ctx, rows[i].Result); {
-		case !known:
-		case c.isMostlyStated():
-			stated = append(stated, c)
-		default:
-			listed = append(listed, c)
+		if c, known := d.contender(ctx, rows[i].Result); known {
+			all = append(all, c)
 		}
 	}
-	if listed == nil {
-		return nil
+	slices.SortStableFunc(all, func(x, y contender) int { return cmp.Compare(x.downtime.Value, y.downtime.Value) })
+	var stated, listed []string // the files, the best first
+	limit := ""
+	for _, c := range all {
+		for _, rival := range all {
+			if !c.isUnevenBeside(rival) {
+				continue
+			}
+			if stated == nil {
+				limit = c.breakEvenSentence(ctx, rival)
+			}
+			stated = lists.Unique(append(stated, c.Name()))
+			listed = lists.Unique(append(listed, rival.Name()))
+		}
 	}
-	byDowntime := func(x, y contender) int { return cmp.Compare(x.downtime.Value, y.downtime.Value) }
-	rival := slices.MinFunc(listed, byDowntime)
-	stated = lists.Filter(stated, func(c contender) bool { return c.largestBeside(rival) != "" })
 	if stated == nil {
 		return nil
-	}
-	advice := "Use a measured availability, or add failures such as operator errors."
-	if limit := slices.MinFunc(stated, byDowntime).breakEvenSentence(ctx, rival); limit != "" {
-		advice = limit + " " + advice
 	}
 	return []model.Diagnostic{{
 		Severity: model.Note,
 		Code:     "N240",
-		Summary: fmt.Sprintf("The comparison is uneven: stated availabilities cause most of the downtime of %s in %s, "+
-			"but not in %s. An SLA is a promise that includes the provider's mistakes, "+
-			"while listed failures include only what you listed.", rows[0].Result.Target.Name, filesOf(stated), filesOf(listed)),
-		Help: advice,
+		Summary: fmt.Sprintf("The comparison is uneven: stated availabilities cause most of the downtime in %s, "+
+			"and are compared with listed failures in %s. An SLA is a promise that includes the provider's mistakes, "+
+			"while listed failures include only what you listed.", lists.And(stated), lists.And(listed)),
+		Help: strings.TrimSpace(limit + " Use a measured availability, or add failures such as operator errors."),
 	}}
-}
-
-func filesOf(list []contender) string {
-	var files []string
-	for _, c := range list {
-		files = append(files, c.Name())
-	}
-	return lists.And(files)
 }
 
 // contender returns d with the result r. It returns false if the yearly downtime or its causes are unknown.
@@ -97,6 +92,8 @@ func (d Design) contender(ctx context.Context, r model.Result) (contender, bool)
 	for _, cost := range r.Budget {
 		if name, isStated := declared[cost.Subject()]; isStated && cost.Cause != model.DeploysCause {
 			c.stated[name] += cost.Share * downtime.Value
+		} else {
+			c.listed += cost.Share * downtime.Value
 		}
 	}
 	return c, true
@@ -131,30 +128,36 @@ func (a *Analyzer) availabilityClauses() map[string]*syntax.Availability {
 	return found
 }
 
-func (c contender) isMostlyStated() bool {
-	total := 0.0
-	for _, name := range slices.Sorted(maps.Keys(c.stated)) {
+// isUnevenBeside reports whether stated availabilities cause most of the downtime of c, and take the place of listed
+// failures in rival.
+func (c contender) isUnevenBeside(rival contender) bool {
+	return c.listed < c.downtime.Value/2 &&
+		c.downtimeFrom(c.unshared(rival)) > c.listed &&
+		rival.downtimeFrom(rival.unshared(c)) < rival.listed
+}
+
+// unshared names the stated availabilities of c, the costliest first. It leaves out those that cost rival about as much,
+// such as that of a CDN in front of both designs.
+func (c contender) unshared(rival contender) []string {
+	const alike = 1.5 // the ratio of the downtimes; chosen, not derived
+	names := lists.Filter(slices.Sorted(maps.Keys(c.stated)), func(name string) bool {
+		return max(c.stated[name], rival.stated[name]) > alike*min(c.stated[name], rival.stated[name])
+	})
+	slices.SortStableFunc(names, func(x, y string) int { return cmp.Compare(c.stated[y], c.stated[x]) })
+	return names
+}
+
+func (c contender) downtimeFrom(stated []string) (total float64) {
+	for _, name := range stated {
 		total += c.stated[name]
 	}
-	return total > c.downtime.Value/2
+	return total
 }
 
-// largestBeside names the stated availability that adds most to the downtime of c, compared with that of rival. It is ""
-// if rival is charged about as much for each, as for a CDN that both designs need.
-func (c contender) largestBeside(rival contender) (largest string) {
-	most := 0.0
-	for _, name := range slices.Sorted(maps.Keys(c.stated)) {
-		if excess := c.stated[name] - rival.stated[name]; excess > most && excess > rival.stated[name] {
-			largest = name
-			most = excess
-		}
-	}
-	return largest
-}
-
-// breakEvenSentence says at which stated availability c and rival change places. It is "" if that is unknown.
+// breakEvenSentence says at which value of its costliest stated availability c changes places with rival, beside which
+// it is uneven. It is "" if that is unknown.
 func (c contender) breakEvenSentence(ctx context.Context, rival contender) string {
-	clause := c.clauses[c.largestBeside(rival)]
+	clause := c.clauses[c.unshared(rival)[0]]
 	if clause == nil || answer.Unranged(rival.downtime) {
 		return ""
 	}
