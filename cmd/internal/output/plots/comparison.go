@@ -47,6 +47,7 @@ func Comparison(list []Design, selected []string) *chart.Stacks {
 	k = k.WithNote(summary.NestedFailoverNote(first.system, first.result)).WithNote(longRunNote(list...))
 	k.Source = longRunSource(list...)
 
+	needsOwnNames := !shareMainService(list) || ComparesFiles(list) && haveOtherTitles(list)
 	var bars []comparedBar
 	for i, s := range shown {
 		causes := s.causes()
@@ -65,7 +66,7 @@ func Comparison(list []Design, selected []string) *chart.Stacks {
 			if i == 0 {
 				bar.Heading = append(bar.Heading, changedVerdicts(list[0].Story, list[design].Story, o)...)
 			}
-			if !shareMainService(list) {
+			if needsOwnNames {
 				bar.ownNames = namesIn(list[design])
 			}
 			bars = append(bars, bar)
@@ -157,6 +158,19 @@ func shareMainService(list []Design) bool {
 		leads = lists.Filter(leads, func(name string) bool { return slices.Contains(d.Story.Services, name) })
 	}
 	return len(headline) > 0 || len(leads) > 0
+}
+
+// haveOtherTitles reports whether a cause would get the title that another design gives its name.
+func haveOtherTitles(list []Design) bool {
+	joint := namesIn(list...)
+	for _, d := range list {
+		own := namesIn(d)
+		isRetitled := func(c model.Cost) bool { return own.Title(c.Subject(), false) != joint.Title(c.Subject(), false) }
+		if slices.ContainsFunc(d.Results, func(r model.Result) bool { return slices.ContainsFunc(r.Budget, isRetitled) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // ComparesFiles reports whether the designs come from several models, and are not just scenarios of one.
