@@ -107,6 +107,10 @@ func designCharts(ctx context.Context, builders []*designBuilder, services []str
 		v := newVariant(report.FileName(b.Name()), b.Analyzer, true /* isCompared */)
 		v.Results = b.results
 		v.Story = verdict.WithRisks(b.page.Story)
+		if b.page.Target != nil { // The chart marks the target, as the conclusion does.
+			v.Story = b.onTarget
+			v.System = b.onTarget.System
+		}
 		v.Changes = map[string]*model.Value{}
 		for _, t := range tables {
 			v.Changes[t.Scenarios[i].Name] = t.Scenarios[i].DowntimeChange()

@@ -97,36 +97,39 @@ func (r *Review) caveats() []block {
 }
 
 // goals returns the requirements by which the conclusion judges d: the target, or else the SLOs of the compared services,
-// or else their other requirements.
-func (d Design) goals() []report.Requirement {
+// or else their other requirements. limitDowntime is false for the last.
+func (d Design) goals() (_ []report.Requirement, limitDowntime bool) {
 	if d.Target != nil {
-		return d.Target
+		return d.Target, true
 	}
 	var all []model.Verdict
 	for _, name := range d.Services {
 		all = append(all, d.Story.About(name).Verdicts...)
 	}
-	if slos := lists.Filter(all, func(v model.Verdict) bool { return judge.IsSLO(d.Story.System, v.Requirement) }); slos != nil {
+	slos := lists.Filter(all, func(v model.Verdict) bool { return judge.IsSLO(d.Story.System, v.Requirement) })
+	if slos != nil {
 		all = slos
 	}
-	return report.NewRequirements(all, d.Story.System)
+	return report.NewRequirements(all, d.Story.System), slos != nil
 }
 
 // standings has the verdicts on a design in the order of the conclusion, from the best to the worst.
 var standings = []struct {
 	status    model.Status
 	one, many string // the verb, for one design and for several
+	class     string // see statusClass
 }{
-	{model.Pass, "meets", "meet"},
-	{judge.AtRisk, "is at risk of missing", "are at risk of missing"},
-	{model.Undecided, "may miss", "may miss"},
-	{model.Fail, "misses", "miss"},
+	{model.Pass, "meets", "meet", "pass"},
+	{judge.AtRisk, "is at risk of missing", "are at risk of missing", "risk"},
+	{model.Undecided, "may miss", "may miss", "undecided"},
+	{model.Fail, "misses", "miss", "fail"},
 }
 
 // standing returns the index in standings of the worst verdict on the goals of d, or -1 if it has none.
 func (d Design) standing() int {
 	worst := -1
-	for _, q := range d.goals() {
+	goals, _ := d.goals()
+	for _, q := range goals {
 		status := q.Status
 		if status == model.Pass && d.Answer.RowOf(&q).AtRisk() {
 			status = judge.AtRisk
@@ -144,11 +147,12 @@ func (d Design) standing() int {
 func (r *Review) sharedGoal() string {
 	var names []string
 	for _, d := range r.Designs {
-		for _, q := range d.goals() {
+		goals, limitDowntime := d.goals()
+		for _, q := range goals {
 			switch {
 			case d.Target != nil:
 				names = append(names, "the target of "+goalOf(&q))
-			case q.LimitsAverage():
+			case limitDowntime && q.LimitsAverage():
 				names = append(names, "the "+sloName(&q))
 			default:
 				names = append(names, "“"+q.DisplayText()+"”")
@@ -182,12 +186,7 @@ func (r *Review) conclusion() *conclusion {
 			verb, goal = s.one, "its own requirements"
 		case len(r.Designs):
 			subject, verb, goal = "Every design", s.one, "its own requirements"
-		}
-		if clauses == nil { // The best design decides the color.
-			c.Class = statusClass(s.status, false)
-			if s.status == judge.AtRisk {
-				c.Class = statusClass(model.Pass, true)
-			}
+			c.Class = s.class // A sentence with several verdicts has no color.
 		}
 		switch {
 		case shared != "" && clauses == nil:
