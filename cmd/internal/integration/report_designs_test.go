@@ -1,0 +1,164 @@
+package integration_test
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"nines/model/modeltest"
+)
+
+// sectionOf returns the HTML of the section of a page that has the given ID.
+func sectionOf(page, id string) string {
+	_, section, _ := strings.Cut(page, `<section id="`+id+`"`)
+	section, _, _ = strings.Cut(section, "</section>")
+	return section
+}
+
+// writeDesigns changes to a temporary folder with some designs. The downtimes of shop are 1e-3, 1e-6 and 5e-4 of the time.
+func writeDesigns(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const db = "component db { fails every 999h repair 1h costs 100/mo }\n"
+	for file, text := range map[string]string{
+		"single.nines":  db + "service shop { needs db }\nslo shop 99.92%",
+		"pair.nines":    db + "service shop { needs any of db x 2 }\nslo shop 99.92%",
+		"managed.nines": "external db { availability 99.95% repair 1h }\nservice shop { needs db }\nslo shop 99.92%",
+		"strict.nines":  db + "service shop { needs db }\nslo shop 99.99%",
+		"unset.nines":   db + "service shop { needs db }",
+		"renamed.nines": db + "service store { needs db }\nslo store 99%",
+		"inner.nines":   db + "service shop { needs db }\nservice edge { fails every 9h repair 1h  needs shop }\nslo edge 99%",
+		"mission.nines": "mission 90d\ncomponent db { fails every 3y }\nservice shop { needs db }\nrequire shop.reliability >= 90%",
+		"risky.nines":   "param fix = 30m (10m to 3h)\ncomponent db { fails every 999h repair fix }\nservice shop { needs db }\nslo shop 99.92%",
+		"parts.nines":   db,
+	} {
+		if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// TestReviewConclusion checks the sentence that starts a report on several designs.
+func TestReviewConclusion(t *testing.T) {
+	writeDesigns(t)
+	for t, c := range modeltest.Rows(t, 1, []struct{ args, want string }{
+		{"single.nines pair.nines managed.nines", "pair.nines and managed.nines meet the SLO of 99.92 %, while single.nines misses it."},
+		{"single.nines pair.nines --to 99%", "Every design meets the target of 99 %."},
+		{"unset.nines managed.nines --to 99.99%", "Every design misses the target of 99.99 %."},
+		{"strict.nines pair.nines", "pair.nines meets its own requirements, while strict.nines misses its own requirements."},
+		{"pair.nines unset.nines", "pair.nines meets the SLO of 99.92 %. No SLO is set in unset.nines."},
+		{"unset.nines parts.nines", "No SLO is set for shop."},
+		{"unset.nines inner.nines", "No SLO is set for shop."},
+		{"unset.nines renamed.nines --to 99.99%", "Every design misses the target of 99.99 %."},
+		{"unset.nines inner.nines --system edge", "inner.nines misses the SLO of 99 %."},
+		{"pair.nines risky.nines", "pair.nines meets the SLO of 99.92 %, while risky.nines is at risk of missing it."},
+		{"mission.nines mission.nines", "Every design meets “shop.reliability >= 90%”."},
+	}) {
+		if screen := firstScreen(page(t, strings.Fields(c.args)...)); !strings.Contains(screen, " "+c.want) {
+			t.Errorf("%s: got %q, want %q", c.args, screen, c.want)
+		}
+	}
+}
+
+// markdownRows returns the rows of the tables in the Markdown of a command, with a space between their cells.
+func markdownRows(t *testing.T, args ...string) (rows []string) {
+	t.Helper()
+	_, stdout, stderr := run(append(args, "--format", "markdown")...)
+	for line := range strings.Lines(stdout) {
+		if strings.HasPrefix(line, "| ") {
+			rows = append(rows, strings.Join(strings.Fields(strings.NewReplacer("|", "", `\`, "", "&nbsp;", "").Replace(line)), " "))
+		}
+	}
+	if rows == nil {
+		t.Fatalf("%s has no table:\n%s%s", args, stdout, stderr)
+	}
+	return rows
+}
+
+// TestReviewHasTableOfEval checks that a report on several designs has the service, the base and the values of eval.
+func TestReviewHasTableOfEval(t *testing.T) {
+	writeDesigns(t)
+	for t, line := range modeltest.Rows(t, 1, []string{
+		"managed.nines single.nines pair.nines",
+		"single.nines renamed.nines inner.nines parts.nines",
+		"inner.nines single.nines",
+		"single.nines inner.nines --system shop --system edge",
+		"risky.nines mission.nines",
+	}) {
+		args := strings.Fields(line)
+		screen := firstScreen(page(t, args...))
+		for _, row := range markdownRows(t, append([]string{"eval"}, args...)...) {
+			if !strings.Contains(screen, row) {
+				t.Errorf("%s: %q is not in %q", line, row, screen)
+			}
+		}
+	}
+}
+
+// TestReportHasPlanOfImprove checks that --to shows the plan of improve, for one design and for each of several.
+func TestReportHasPlanOfImprove(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	writeDesigns(t)
+	review := page(t, "strict.nines", "managed.nines", "--to", "99.999%")
+	for id, file := range map[string]string{"design-1": "strict.nines", "design-2": "managed.nines"} {
+		alone := page(t, file, "--to", "99.999%")
+		if screen := firstScreen(alone); !regexp.MustCompile(`Target of 99.999 % missed\..* To meet it: add`).MatchString(screen) {
+			t.Errorf("%s starts with %q", file, screen)
+		}
+		for _, row := range markdownRows(t, "improve", file, "--to", "99.999%") {
+			for _, section := range []string{sectionOf(review, id), sectionOf(alone, "plan")} {
+				if !strings.Contains(withoutMarkup(section), row) {
+					t.Errorf("%s: %q is not in %q", file, row, withoutMarkup(section))
+				}
+			}
+		}
+	}
+	if text := page(t, "mission.nines", "--to", "99%"); !strings.Contains(text, "There is no plan to reach the target: shop is never repaired") {
+		t.Error("the report does not say why it has no plan")
+	}
+}
+
+// TestReportPlanHeadings checks that the plan for the next nine marks a change that a team cannot simply make.
+func TestReportPlanHeadings(t *testing.T) {
+	text := page(t, reportModel(t, "external pay { availability 99.95% repair 1h }\nservice shop { needs pay }"))
+	plan, _, _ := strings.Cut(sectionOf(text, "plan"), "Best fixes")
+	if !strings.Contains(plan, `scope="rowgroup">only with another provider:</th>`) {
+		t.Errorf("the plan has no heading: %s", plan)
+	}
+}
+
+// TestReportMargins checks that each section with simulated values states their accuracy.
+func TestReportMargins(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	file := reportModel(t, titledShop)
+	margin := regexp.MustCompile(`(?i)<p>[^<]*simulated to within \d+ %`)
+	simulated, exact := page(t, file, "--max-nodes", "2"), page(t, file)
+	for _, id := range []string{"requirements", "causes", "plan", "services"} {
+		if !margin.MatchString(sectionOf(simulated, id)) || margin.MatchString(sectionOf(exact, id)) {
+			t.Errorf("the section %s must have a margin if it is simulated, and only then:\n%s", id, withoutMarkup(sectionOf(simulated, id)))
+		}
+	}
+}
+
+// TestReviewEscapes checks that the titles of a design stay text.
+func TestReviewEscapes(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	file := reportModel(t, hostile)
+	text := page(t, file, file, "--to", "99.99%")
+	if found := regexp.MustCompile(`<script|<img|<style>\*|` + "\u202e").FindString(text); found != "" {
+		t.Errorf("the page has %q", found)
+	}
+}
+
+// TestReviewChart checks that the chart marks the target, and labels each cause with the title that its own design gives it.
+func TestReviewChart(t *testing.T) {
+	const shop = "\nservice shop { needs db }\nslo shop 99%"
+	own := reportModel(t, `component db "Own database" { fails every 999h repair 1h }`+shop)
+	bought := reportModel(t, `component db "Managed database" { availability 99.95% repair 1h }`+shop)
+	_, chart, _ := strings.Cut(firstScreen(page(t, own, bought, "--to", "99.92%")), "downtime of 2 options")
+	for _, want := range []string{"Own database 8.76 h", "Managed database 4.38 h", "misses 99.92 %", "meets 99.92 %"} {
+		if !strings.Contains(chart, want) {
+			t.Errorf("%q is not in %q", want, chart)
+		}
+	}
+}
