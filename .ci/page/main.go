@@ -82,6 +82,7 @@ var tests = []struct {
 	name string
 	run  func(*trial) error
 }{
+	{"review", (*trial).testReview},
 	{"watch", (*trial).testWatch},
 	{"standalone", (*trial).testStandalone},
 	{"used file", (*trial).testUsedFile},
