@@ -116,6 +116,9 @@ func TestReportHasPlanOfImprove(t *testing.T) {
 	if text := page(t, "mission.nines", "--to", "99%"); !strings.Contains(text, "There is no plan to reach the target: shop is never repaired") {
 		t.Error("the report does not say why it has no plan")
 	}
+	if code, _, stderr := run("report", "parts.nines", "--to", "99%"); code != 2 || !strings.Contains(stderr, "needs a service") {
+		t.Errorf("a model without a service gives the exit code %d:\n%s", code, stderr)
+	}
 }
 
 // TestReportPlanHeadings checks that the plan for the next nine marks a change that a team cannot simply make.
