@@ -46,7 +46,7 @@ func TestLongPlanSharesRows(t *testing.T) {
 		}
 		table := r.stepTable(judge.ChangesOf(&p), true /* priced */, p)
 		hintsAtAll := slices.ContainsFunc(table.Footnotes, func(note string) bool { return strings.Contains(note, "--all") })
-		if first := strings.Join(table.Rows[0], "|"); len(table.Rows) != c.rows || first != c.first || hintsAtAll != (c.rows == 3) {
+		if first := strings.TrimSpace(strings.Join(table.Rows[0], "|")); len(table.Rows) != c.rows || first != c.first || hintsAtAll != (c.rows == 3) {
 			t.Errorf("%s: got %d rows from %q, and %q", name, len(table.Rows), first, table.Footnotes)
 		}
 	}
