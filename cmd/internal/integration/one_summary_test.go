@@ -45,13 +45,7 @@ func watchedText(t *testing.T, file string) (first, whole string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	request := live.Request{File: file, Text: m.Text(), Open: files.OpenUsed}
-	for _, d := range m.Diagnostics {
-		if d.Code == "N232" || d.Code == "W195" { // The command passes on what an import has left.
-			request.Notes = append(request.Notes, d)
-		}
-	}
-	a := live.Complete(t.Context(), request)
+	a := live.Complete(t.Context(), live.Request{File: file, Text: m.Text(), Open: files.OpenUsed})
 	texts := []string{a.Summary.Caveat, a.Verdicts}
 	for _, line := range a.Summary.Lines {
 		texts = append(append(texts, line.Label), line.Text...)

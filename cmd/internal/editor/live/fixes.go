@@ -20,6 +20,8 @@ type Fix struct {
 	Assumes string `json:"assumes"` // "a 30 s failover"; "" if it assumes nothing
 	Edits   []Edit `json:"edits"`   // empty if the fix changes another file
 
+	IsSimulated bool `json:"isSimulated"` // Saves or Effect has a confidence interval
+
 	Group     string `json:"group"`     // the heading of its group in `nines explain`; "" for the first group
 	Elsewhere string `json:"elsewhere"` // "pay.nines, line 3" if it changes another file
 }
@@ -27,17 +29,13 @@ type Fix struct {
 // maxFixes is the length of the list of fixes.
 const maxFixes = 4
 
-// fixes returns the best fixes for the service that the page shows. pending reports whether more effort could find
-// more.
-func (e *evaluation) fixes(ctx context.Context) (fixes []Fix, pending bool) {
+// fixes returns the best fixes for the service that the page shows.
+func (e *evaluation) fixes(ctx context.Context) []Fix {
 	x, err := e.analysis.Fixes(ctx, e.shown.Target.Name)
 	if err != nil || x == nil {
-		return []Fix{}, true
+		return []Fix{}
 	}
-	fixes = e.bestFixes(x)
-	hasUnratedFixes := x.Open != nil // the solver could not calculate their effect
-	skippedMayHelp := x.Untried > 0  // the solver skipped fixes that might save some downtime
-	return fixes, hasUnratedFixes || (skippedMayHelp && len(fixes) < maxFixes)
+	return e.bestFixes(x)
 }
 
 // bestFixes returns the shortlist of the helpful fixes of x, converted for the page. It is empty if x is about the state at
@@ -61,37 +59,62 @@ func (e *evaluation) bestFixes(x *judge.Focused) []Fix {
 // newFix converts an improvement for the page. The fix has edits only if all of them are in file.
 func newFix(file string, i model.Improvement, downtime model.Value) Fix {
 	return Fix{
-		Text:      i.String(),
-		Saves:     savingOf(i, downtime),
-		Assumes:   strings.Join(summary.Assumptions(i), ", and "),
-		Edits:     editsIn(file, i.Edits),
-		Group:     summary.FixHeading(judge.GroupOf(i)),
-		Elsewhere: elsewhere(file, i.Subject.Pos, i.Edits),
+		Text:        i.String(),
+		Saves:       savingOf(i, downtime),
+		IsSimulated: i.Simulated != nil,
+		Assumes:     strings.Join(summary.Assumptions(i), ", and "),
+		Edits:       editsIn(file, i.Edits),
+		Group:       summary.FixHeading(judge.GroupOf(i)),
+		Elsewhere:   elsewhere(file, i.Subject.Pos, i.Edits),
 	}
 }
 
-// savingOf writes the downtime per year that an improvement saves. That is marked as approximate if it was simulated, and
-// is otherwise as accurate as downtime.
+// savingOf writes the downtime per year that an improvement saves. That has its confidence interval if it was simulated,
+// and is otherwise as accurate as downtime.
 func savingOf(i model.Improvement, downtime model.Value) string {
-	if i.Simulated != nil {
-		// A saving is less precise than the simulated downtimes whose difference it is.
-		downtime = model.Value{Measure: model.Downtime, Method: model.Approximate, Value: i.Saved}
+	if i.Simulated == nil {
+		return derivedTime(i.Saved, downtime)
 	}
-	return derivedTime(i.Saved, downtime)
+	return withMargin(model.Value{
+		Measure:    model.Downtime,
+		Method:     model.Simulated,
+		Value:      i.Saved,
+		Bounded:    true,
+		Low:        i.SavedLow,
+		High:       i.SavedHigh,
+		Simplified: downtime.Simplified,
+	})
 }
+
+// detailOf returns how to write v, or a value that follows from v, where the legend of the summary does not state its error.
+func detailOf(v model.Value) quantity.Detail {
+	if v.Method == model.Simulated {
+		return quantity.Full
+	}
+	return quantity.Brief
+}
+
+// withMargin writes v, with its confidence interval if it is simulated.
+func withMargin(v model.Value) string { return detailOf(v).InProse(v) }
 
 // about returns the fix with the effect of i on the loss f, in place of the downtime that it saves.
 func (fix Fix) about(f judge.Focus, i model.Improvement) Fix {
-	if f.IsSet() {
-		fix.Saves = ""
-		fix.Effect = "takes the " + summary.MeasureName(f) + " to " + summary.AfterText(*i.Value)
+	if !f.IsSet() {
+		return fix
 	}
+	after := summary.AfterText(*i.Value)
+	if quantity.Finite(i.Value.Value) {
+		after = withMargin(*i.Value)
+	}
+	fix.Saves = ""
+	fix.Effect = "takes the " + summary.MeasureName(f) + " to " + after
+	fix.IsSimulated = i.Value.Method == model.Simulated
 	return fix
 }
 
 // derivedTime formats a time in seconds that was calculated from source. It is as accurate as source.
 func derivedTime(seconds float64, source model.Value) string {
-	return quantity.InProse(quantity.Derived(source, model.Downtime, seconds))
+	return detailOf(source).InProse(quantity.Derived(source, model.Downtime, seconds))
 }
 
 // elsewhere names the file and the line of the first edit that is not in file. A change without edits is at its subject.

@@ -20,6 +20,8 @@ type Graph struct {
 	Nodes  []Node  `json:"nodes"`
 	Edges  []Edge  `json:"edges"`
 
+	Accuracy string `json:"accuracy"` // of the simulated availabilities in the boxes, or ""
+
 	Narrow *Graph `json:"narrow,omitempty"` // the same boxes in one column, if the diagram is too wide for a phone
 }
 
@@ -105,6 +107,12 @@ func (e *evaluation) layOut(ctx context.Context) (diagram *Graph, reason string)
 	}
 	service := summary.NamesIn(e.sys).Label(e.shown.Target.Name)
 	out := newGraph(service, g, layout)
+	var availabilities []model.Value
+	for _, r := range e.results {
+		availability, _ := r.Find(model.Availability)
+		availabilities = append(availabilities, availability)
+	}
+	out.Accuracy = simulatedAccuracy(availabilities...)
 	if layout.Width*minPhoneScale > phoneWidth {
 		column, columnLayout := g.Column(layout, textWidth, wrapDetails, phoneWidth)
 		out.Narrow = newGraph(service, column, columnLayout)

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/importer/draft"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/summary"
@@ -23,8 +24,6 @@ type Request struct {
 	Text    []byte
 	Service string                                    // if the model has no such service, its main service is shown
 	Open    func(from, name string) (dsl.File, error) // reads an included file; see dsl.Options.Open
-
-	Notes []model.Diagnostic // further notes to show, such as the gaps that an import left
 
 	// Early, if not nil, receives the headline, the verdicts and the causes of downtime as soon as Complete has them.
 	// That answer is pending, and has no fixes and no diagram.
@@ -89,7 +88,7 @@ type evaluation struct {
 	results           []model.Result
 	verdicts          []model.Verdict
 	shown             *model.Result      // the element of results that the summary is about
-	notes             []model.Diagnostic // from loading and solving the model
+	diagnostics       []model.Diagnostic // the errors, warnings and notes that are known so far
 	requirementValues []summary.Shown    // the values that appear beside the requirements
 }
 
@@ -97,32 +96,30 @@ type evaluation struct {
 // the analysis is quick enough to follow each keystroke. Otherwise it gives the results of the commands.
 func (r Request) analysis(ctx context.Context, source *dsl.Source, typing bool) *analyze.Analyzer {
 	m := compiled.Model{Paths: []string{r.File}, Texts: map[string][]byte{r.File: r.Text}, Source: source, Open: r.Open}
+	loaded := m.Compile(ctx, compiled.Variant{})
+	loaded.Diagnostics = append(loaded.Diagnostics, draft.Notes(r.File, r.Text)...)
 	return &analyze.Analyzer{
-		Model:   m.Compile(ctx, compiled.Variant{}),
+		Model:   loaded,
 		Options: analyze.Options{Limits: analyze.NewLimits(), Seed: analyze.DefaultSeed, Typing: typing},
 	}
 }
 
-// Of evaluates a model quickly enough to follow each keystroke. If more work may give a better answer, such as a
-// verdict that needs a simulation, the summary is marked as pending and Complete finishes it.
+// Of evaluates a model quickly enough to follow each keystroke. The summary is pending, because some notes, and values
+// that need more work, come only from Complete.
 func Of(ctx context.Context, request Request) Answer {
 	const typing = true
 	return respond(ctx, request, typing, func(e *evaluation, a *Answer) {
-		timesAreFinal, _ := e.analysis.AddTimes(ctx, e.shown) // After an error, the summary says that they are missing.
-		downtime, _ := e.shown.Find(model.Downtime)
-		var mayFindMoreFixes bool
-		a.Fixes, mayFindMoreFixes = e.fixes(ctx)
+		e.analysis.AddTimes(ctx, e.shown) // After an error, the summary says that they are missing.
+		a.Fixes = e.fixes(ctx)
 		a.Requirements, a.Verdicts = e.requirements(e.verdicts, nil)
-		undecided := slices.ContainsFunc(a.Requirements, func(r Requirement) bool { return r.Status == model.Undecided })
-		needsMoreWork := undecided || e.analysis.HasSLOs() || e.analysis.HasRanges()
-		a.Summary = e.summarize(ctx, !timesAreFinal || downtime.Method != model.Exact || mayFindMoreFixes || needsMoreWork)
+		a.Summary = e.summarize(ctx, true /* pending */)
 		a.Graph, a.NoGraph = e.layOut(ctx)
 		rankParams(a.Params, e.File, e.shown.Budget) // Budget lists the causes of downtime
 	})
 }
 
-// Complete returns the page's full answer, which can take seconds: the summary of `nines eval`, the verdicts of
-// `nines check` and the fixes of `nines explain`. Its diagram has the same numbers as its summary.
+// Complete returns the page's full answer, which can take seconds: the summary and the notes of `nines eval`, the
+// verdicts of `nines check` and the fixes of `nines explain`. Its diagram has the same numbers as its summary.
 func Complete(ctx context.Context, request Request) Answer {
 	const typing = false
 	return respond(ctx, request, typing, func(e *evaluation, a *Answer) {
@@ -135,12 +132,11 @@ func Complete(ctx context.Context, request Request) Answer {
 			request.Early(early)
 		}
 
-		e.notes = append(e.notes, e.analysis.AddRange(ctx, e.shown)...)
+		e.takeDiagnosticsOfEval(ctx)
+		e.diagnostics = append(e.diagnostics, e.analysis.AddRange(ctx, e.shown)...)
 		risks := e.analysis.Risks(ctx)
 		e.analysis.AddChances(ctx, verdicts)
 		e.analysis.RemarkOnAssumedTimes(ctx, verdicts)
-		misread := e.analysis.Misreadings(ctx, e.results)
-		e.notes = append(analyze.WithoutRestated(e.notes, misread), misread...)
 		a.Requirements, a.Verdicts = e.requirements(verdicts, risks)
 		// If the simulation fails, the summary keeps the solver's value or its reason for having none.
 		simulated, _ := e.analysis.SimulateMTTF(ctx, e.results, []string{e.shown.Target.Name})
@@ -148,14 +144,21 @@ func Complete(ctx context.Context, request Request) Answer {
 			analyze.SetValue(e.shown, mttf)
 		}
 		a.Summary = e.summarize(ctx, false /* pending */)
-		a.Fixes, _ = e.fixes(ctx)
+		a.Fixes = e.fixes(ctx)
 		a.Graph, a.NoGraph = e.layOut(ctx)
 	})
 }
 
+// takeDiagnosticsOfEval replaces the diagnostics with those of `nines eval`. After an error, they stay as they are.
+func (e *evaluation) takeDiagnosticsOfEval(ctx context.Context) {
+	if found, err := e.analysis.Evaluate(ctx, analyze.EvaluateOptions{Brief: true}); err == nil {
+		e.diagnostics = slices.Concat(found.Diagnostics, found.Notes)
+	}
+	e.analysis.Tell(e.verdicts) // Evaluate has told the story with its own, quicker verdicts.
+}
+
 // respond loads and solves a model, and returns an answer with its params, services, errors and warnings. If there is a
-// service to show, respond calls fill to complete the answer. Notes are not part of Answer.Diagnostics; fill finds them
-// in evaluation.notes. A failed evaluation or a panic becomes an error on the page.
+// service to show, respond calls fill to complete the answer. A failed evaluation or a panic becomes an error on the page.
 func respond(ctx context.Context, request Request, typing bool, fill func(*evaluation, *Answer)) (a Answer) {
 	source := dsl.Parse(request.File, request.Text)
 	a = Answer{
@@ -176,21 +179,10 @@ func respond(ctx context.Context, request Request, typing bool, fill func(*evalu
 	defer model.Catch(&fault) // stores a panic in fault, before the function above runs
 
 	e := &evaluation{Request: request}
-	diagnostics, err := e.evaluate(ctx, source, typing)
+	err := e.evaluate(ctx, source, typing)
 	if typing {
 		a.Params, a.MoreParams = findParams(source.Statements(e.File), e.Text)
 		a.Additions = e.additions(source.Statements(e.File))
-	}
-	for _, d := range diagnostics {
-		if d.Severity == model.Note {
-			e.notes = append(e.notes, d)
-		} else {
-			a.Diagnostics = append(a.Diagnostics, newDiagnostic(e.File, d))
-		}
-	}
-	if err != nil {
-		a.reportFailure(err)
-		return a
 	}
 	for _, r := range e.results {
 		service := summary.Service{Result: r}
@@ -199,21 +191,29 @@ func respond(ctx context.Context, request Request, typing bool, fill func(*evalu
 	if e.shown != nil {
 		fill(e, &a)
 	}
+	for _, d := range e.diagnostics {
+		if d.Severity != model.Note { // The summary has the notes.
+			a.Diagnostics = append(a.Diagnostics, newDiagnostic(e.File, d))
+		}
+	}
+	if err != nil {
+		a.reportFailure(err)
+	}
 	return a
 }
 
 // evaluate loads the model, calculates the long-run averages and the verdicts, and picks the service to show: the
-// requested one, or else the lead. If the model has errors, it returns them as diagnostics and leaves e.shown nil.
-func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source, typing bool) ([]model.Diagnostic, error) {
+// requested one, or else the lead. If the model has errors, it leaves them in e.diagnostics, and e.shown nil.
+func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source, typing bool) error {
 	e.analysis = e.Request.analysis(ctx, source, typing)
 	e.sys = e.analysis.System
-	diagnostics := e.analysis.Diagnostics
+	e.diagnostics = e.analysis.Diagnostics
 	if e.sys == nil {
-		return diagnostics, ctx.Err()
+		return ctx.Err()
 	}
 	found, err := e.analysis.Results(ctx, analyze.Question{LongRun: true, Causes: true})
 	if err != nil {
-		return diagnostics, err
+		return err
 	}
 	e.results = found.Results
 	if !typing {
@@ -224,7 +224,8 @@ func (e *evaluation) evaluate(ctx context.Context, source *dsl.Source, typing bo
 	if e.shown == nil {
 		e.shown = e.resultOf(e.analysis.Tell(e.verdicts).Lead)
 	}
-	return append(diagnostics, found.Notes...), nil
+	e.diagnostics = slices.Concat(e.diagnostics, found.Notes)
+	return nil
 }
 
 // resultOf returns the result for a service, or nil if there is none.

@@ -1,8 +1,10 @@
 package live
 
 import (
+	"fmt"
 	"slices"
 
+	"nines/cmd/internal/words/lists"
 	"nines/dsl/syntax"
 	"nines/model"
 )
@@ -10,7 +12,8 @@ import (
 // A Param is a quantity in the model that gets a slider. It is the value of a `param`, or any other input.
 type Param struct {
 	Place
-	Name      string  `json:"name"` // "undo", "db: repair"
+	Name      string  `json:"name"` // "undo", "db: repair", "common cause (line 7)"; no two are equal
+	Key       string  `json:"key"`  // identifies the slider from one version to the next, even if its line changes
 	Stops     []Stop  `json:"stops"`
 	At        int     `json:"at"`        // the index of the stop that the model has
 	Keyword   string  `json:"keyword"`   // the word that introduces the number, such as "repair"; "" for a param
@@ -51,7 +54,8 @@ func findParams(statements []syntax.Statement, text []byte) (params []Param, mor
 			continue
 		}
 		if len(params) == maxParams {
-			return params, true
+			more = true
+			break
 		}
 		params = append(params, Param{
 			Place:     placeOfNode(in.Value),
@@ -64,7 +68,27 @@ func findParams(statements []syntax.Statement, text []byte) (params []Param, mor
 			statement: in.Statement.Extent().ModelPos(),
 		})
 	}
-	return params, false
+	tellApart(params)
+	return params, more
+}
+
+// tellApart sets the keys of params, and adds the place to each name that several of them have.
+func tellApart(params []Param) {
+	namesakes := map[string][]*Param{}
+	for i, p := range params {
+		namesakes[p.Name] = append(namesakes[p.Name], &params[i])
+	}
+	for name, all := range namesakes {
+		for i, p := range all {
+			p.Key = fmt.Sprintf("%s %d of %d", name, i+1, len(all))
+			onLine := lists.Filter(all, func(other *Param) bool { return other.Line == p.Line })
+			if len(onLine) > 1 {
+				p.Name += fmt.Sprintf(" (no. %d on line %d)", slices.Index(onLine, p)+1, p.Line)
+			} else if len(all) > 1 {
+				p.Name += fmt.Sprintf(" (line %d)", p.Line)
+			}
+		}
+	}
 }
 
 // isAdjustable reports whether an input describes the system, and can change on its own.

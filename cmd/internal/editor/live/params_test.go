@@ -60,6 +60,44 @@ scenario "slow" { ünd = 1h }`
 	}
 }
 
+func TestNamesakes(t *testing.T) {
+	const text = `component a { fails disk every 1y repair 1h  fails cpu every 2y repair 2h
+  fails fan every 3y repair 3h }
+common cause 5% among a, b
+common cause 1% among a, c`
+	want := []string{
+		"a: fails disk every", "a: repair (no. 1 on line 1)", "a: fails cpu every", "a: repair (no. 2 on line 1)",
+		"a: fails fan every", "a: repair (line 2)", "common cause (line 3)", "common cause (line 4)",
+	}
+	moved := paramsOf("\n" + text)
+	var got []string
+	for i, p := range paramsOf(text) {
+		got = append(got, p.Name)
+		if moved[i].Key != p.Key {
+			t.Errorf("the key %q becomes %q a line further down", p.Key, moved[i].Key)
+		}
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
+	}
+}
+
+// A slider never shows a factor as if it were the whole value.
+func TestValueOfProduct(t *testing.T) {
+	for quantity, want := range map[string]string{
+		"1y / 0.00405":              "1y / 0.00405",
+		"(1h) * 2 / (n + 1)":        "1h * 2 / (n + 1)",
+		"2/w * 3":                   "2/w * 3",
+		"1y / 0.004 (100y to 300y)": "1y / 0.004",
+	} {
+		p := paramsOf("param t = " + quantity)[0]
+		_, operations, _ := strings.Cut(want, " ")
+		if p.Stops[p.At].Value != want || !strings.HasSuffix(p.Stops[0].Value, operations) {
+			t.Errorf("%s: got %+v and %+v", quantity, p.Stops[p.At], p.Stops[0])
+		}
+	}
+}
+
 func TestTooManyParams(t *testing.T) {
 	text := "service s { never fails }\n"
 	for i := range maxParams {
@@ -154,7 +192,12 @@ func TestSlidersOfExamples(t *testing.T) {
 			continue
 		}
 		var parser dsl.Parser
+		isTaken := map[string]bool{}
 		for _, p := range paramsOf(string(text)) {
+			if isTaken[p.Name] {
+				t.Errorf("%s: two sliders have the name %q", filepath.Base(file), p.Name)
+			}
+			isTaken[p.Name] = true
 			if p.IsLimited {
 				continue
 			}

@@ -1,10 +1,12 @@
 package live
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
 	"nines/cmd/internal/judge"
+	"nines/dsl"
 	"nines/model"
 )
 
@@ -23,9 +25,57 @@ func TestEffectNamesErrorBudget(t *testing.T) {
 func TestStoppedPlanSaysSo(t *testing.T) {
 	sys := &model.System{Targets: make([]model.Target, 1)}
 	for _, isStopped := range []bool{false, true} {
-		p := newWholePlan(Request{}, sys, &judge.WholePlan{Status: model.Pass, System: sys, IsStopped: isStopped})
+		p := newWholePlan("", "", sys, &judge.WholePlan{Status: model.Pass, System: sys, IsStopped: isStopped})
 		if strings.Contains(p.Outcome, "stopped early") != isStopped {
 			t.Errorf("%v: got %q", isStopped, p.Outcome)
+		}
+	}
+}
+
+// A plan for missed requirements has what the page needs for every service, so that it searches only once.
+func TestPlanServesAllServices(t *testing.T) {
+	r := request(`component db { fails every 10d repair 1h }
+service shop { needs db }
+service jobs { fails every 100d repair 3h }
+service wiki { fails every 1y repair 1h }
+slo shop 99.9%
+slo jobs 99.9%`)
+	r.Service = "shop"
+	others := PlanOf(t.Context(), r).Others
+	for service, key := range map[string]string{"shop": "shop", "jobs": "jobs", "wiki": ""} {
+		r.Service = service
+		want := PlanOf(t.Context(), r)
+		want.Others = nil
+		if len(want.Steps) == 0 || (want.Marks == "") != (key == "") || !reflect.DeepEqual(others[key], want) {
+			t.Errorf("%s: got %+v, want %+v", service, others[key], want)
+		}
+	}
+}
+
+// However small its error is, a simulated value in a plan has its margin.
+func TestMarginsInPlan(t *testing.T) {
+	simulated := func(m model.Measure, x float64) model.Value {
+		return model.Value{
+			Measure: m, Method: model.Simulated, Value: x, Bounded: true, Low: 0.99 * x, High: 1.01 * x, Confidence: 0.95,
+		}
+	}
+	sys, _ := dsl.Load("m", []byte("service s { fails every 1y repair 1h }\nrequire s.mttf >= 2y"), dsl.Options{})
+	after, mttf := simulated(model.Unavailability, 1e-4), simulated(model.MTTF, 3*model.Year)
+	fix := model.Improvement{Unavailability: 1e-4, Saved: 3150, SavedLow: 3120, SavedHigh: 3180, Simulated: &after, Value: &mttf}
+	p := model.Plan{Target: sys.Targets[0], Before: simulated(model.Unavailability, 2e-4), After: after}
+	p.Steps = []model.Step{{Improvement: fix}}
+	for goal, want := range map[*model.WindowGoal]string{
+		nil: "downtime is 52.56\u00a0±\u00a00.53\u00a0min per year",
+		{Requirement: &sys.Requirements[0], Before: simulated(model.MTTF, model.Year), After: mttf}: "Simulated to within ",
+	} {
+		p.Goal = goal
+		shown := Plan{Steps: make([]Step, 1)}
+		shown.addEffect(&p)
+		if step := shown.Steps[0]; !step.IsSimulated || !strings.Contains(step.Saves+step.Effect, "±") {
+			t.Errorf("got the step %+v", step)
+		}
+		if got := effectText(&p); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

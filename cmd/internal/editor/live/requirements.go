@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -16,6 +17,7 @@ import (
 type Requirement struct {
 	Place
 	Text    string       `json:"text"` // "shop.availability >= 99.9%"
+	Service string       `json:"service"`
 	Status  model.Status `json:"status"`
 	AtRisk  bool         `json:"atRisk,omitempty"`  // it is met, but the ranges of the params allow a miss
 	Verdict string       `json:"verdict"`           // "met on average"
@@ -45,6 +47,7 @@ func (e *evaluation) requirements(verdicts []model.Verdict, risks []judge.Risk) 
 		list = append(list, Requirement{
 			Place:   placeOf(e.File, q.Pos),
 			Text:    summary.RequirementText(q.Text, target.Name),
+			Service: cmp.Or(judge.ViewOf(e.sys, *target), target.Name),
 			Status:  v.Status,
 			AtRisk:  row.AtRisk(),
 			Verdict: word,

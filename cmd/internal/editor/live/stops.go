@@ -19,6 +19,7 @@ type literal struct {
 	whole          float64 // the value that means 100 % in a share
 	prefix, suffix string  // stand around the digits, such as "$" and "%"; the suffix of a duration is not used
 	period         string  // "/w" in a rate
+	operations     string  // " / 2" in "25m / 2"
 }
 
 type literalKind int
@@ -51,11 +52,11 @@ func stopsOf(in syntax.Input, text []byte) (stops []Stop, at int) {
 			at = len(stops)
 			stops = append(stops, Stop{
 				Number: x,
-				Value:  sourceOf(lead.Span, text) + lead.period,
+				Value:  sourceOf(lead.Span, text) + lead.period + lead.operations,
 				Text:   sourceOf(in.Value.Extent(), text),
 			})
 		} else if moved, ok := move(in.Value.Extent(), literals, x, text); ok {
-			stops = append(stops, Stop{Number: x, Value: lead.write(x) + lead.period, Text: moved})
+			stops = append(stops, Stop{Number: x, Value: lead.write(x) + lead.period + lead.operations, Text: moved})
 		}
 	}
 	return stops, at
@@ -108,7 +109,10 @@ func literalsIn(q syntax.Quantity, text []byte) (list []literal) {
 			return literalsIn(q.Y, text)
 		}
 		if q.Op == "*" || q.Op == "/" { // as a fix writes them: 25m / 2
-			return literalsIn(q.X, text)
+			list = literalsIn(q.X, text)
+			for i := range list {
+				list[i].operations += " " + q.Op + " " + sourceOf(q.Y.Extent(), text)
+			}
 		}
 	case *syntax.Law:
 		for _, arg := range q.Args { // Shapes and weights have no unit, and stay.

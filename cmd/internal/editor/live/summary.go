@@ -100,8 +100,19 @@ func (e *evaluation) summarize(ctx context.Context, pending bool) *Summary {
 	for _, note := range summary.WorthActingOn(notes, values) {
 		s.Notes = append(s.Notes, newDiagnostic(e.File, note))
 	}
-	s.Caveat = text.CaveatIn(notes).Sentence()
+	s.Caveat = text.CaveatIn(slices.Concat(e.diagnostics, notes)).Sentence()
 	return s
+}
+
+// simulatedAccuracy returns the sentences that state the error of the simulated ones among some values, or "".
+func simulatedAccuracy(values ...model.Value) string {
+	var simulated []summary.Shown
+	for _, v := range values {
+		if v.Method == model.Simulated {
+			simulated = append(simulated, summary.Shown{Value: v})
+		}
+	}
+	return summary.AccuracyOf(simulated).Sentences()
 }
 
 // mayBeSimulated reports whether a simulation may still find a measure that r lacks. That is so if the solver gave no
@@ -137,11 +148,14 @@ func (e *evaluation) causeRows(names *summary.Names, r *judge.Focused) (list []C
 	return list, amounts
 }
 
-// generalNotes returns those notes from loading and solving the model that apply to a summary with the given values.
+// generalNotes returns those notes among the diagnostics that apply to a summary with the given values.
 func (e *evaluation) generalNotes(values []summary.Shown) []model.Diagnostic {
 	var notes []model.Diagnostic
 	showsSimulated := slices.ContainsFunc(values, func(v summary.Shown) bool { return v.Method == model.Simulated })
-	for _, note := range e.notes {
+	for _, note := range e.diagnostics {
+		if note.Severity != model.Note {
+			continue
+		}
 		if model.IsAbsenceCode(note.Code) {
 			continue // It covers the missing values of all services. notesAbout adds one for the shown service alone.
 		}
@@ -158,12 +172,12 @@ func (e *evaluation) generalNotes(values []summary.Shown) []model.Diagnostic {
 
 // notesAbout returns the notes for the summary, the most important first. They are:
 //
-//   - the notes from loading and solving the model, and those of the request
+//   - the notes among the diagnostics
 //   - notes that explain the values that are shown and the measures that are missing
 func (e *evaluation) notesAbout(values []summary.Shown, missing []model.Measure) []model.Diagnostic {
 	notes := e.generalNotes(values)
 	shown := []model.Result{*e.shown}
-	notes = slices.Concat(notes, e.Notes, analyze.IndependenceNotes(e.sys, shown))
+	notes = slices.Concat(notes, analyze.IndependenceNotes(e.sys, shown))
 	isMissing := func(_ string, m model.Measure) bool { return slices.Contains(missing, m) }
 	notes = summary.Ranked(slices.Concat(notes, summary.AbsenceNotes(shown, isMissing), summary.ValueNotes(values)))
 	for i := range notes {
