@@ -2,6 +2,7 @@ package main
 
 import (
 	_ "embed"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -135,6 +136,60 @@ func (t *trial) testRefusedSave() error {
 		func() error { return t.expectNowhere("Not saved") },
 		func() error { return t.press("Undo") },
 		func() error { return t.expectModel(model + "# mine") })
+}
+
+// testKeptEdits checks that the user can read the version on disk before overwriting it, and can get it back afterward.
+func (t *trial) testKeptEdits() error {
+	return t.runSteps("keep",
+		func() error { return t.watch(model) },
+		func() error { return t.typeText("# mine") },
+		func() error { return t.write("shop.nines", model+"# theirs") },
+		func() error { return t.expectInView("Show the file on disk") },
+		func() error { return t.clickOn("#changed summary") },
+		func() error { return t.expectInView("# theirs") },
+		func() error { return t.picture("on-disk-wide") },
+		func() error { return t.pictureOnPhone("on-disk-narrow") },
+		func() error { return t.press("Keep my edits") },
+		func() error { return t.press("Save") },
+		func() error { return t.expectFile("shop.nines", model+"# mine") },
+		func() error { return t.press("Undo") },
+		func() error { return t.expectModel(model + "# theirs") },
+		func() error { return t.expectAsksToLeave(true) },
+		func() error { return t.press("Redo") },
+		func() error { return t.expectModel(model + "# mine") })
+}
+
+// testManyTabs saves from the last of more tabs than a browser has connections to a server. That tab must follow the
+// file, also after the others have been closed.
+func (t *trial) testManyTabs() error {
+	var address, first string
+	if err := errors.Join(t.watch(model), t.run(`return location.href`, &address), t.call("GET", "/window", nil, &first)); err != nil {
+		return err
+	}
+	const more = 6
+	tabs := []string{first}
+	for range more {
+		tab, err := t.addTab()
+		if err := errors.Join(err, t.switchTo(tab), t.show(address), t.expect("headline", "available")); err != nil {
+			return err
+		}
+		tabs = append(tabs, tab)
+	}
+	closeOthers := func() (err error) {
+		for _, tab := range tabs[:more] {
+			err = errors.Join(err, t.switchTo(tab), t.closeTab())
+		}
+		return errors.Join(err, t.switchTo(tabs[more]))
+	}
+	return t.runSteps("many",
+		func() error { return t.typeText("# mine" + saveKeys) },
+		func() error { return t.expectFile("shop.nines", model+"# mine") },
+		func() error { return t.write("shop.nines", model+"# second") },
+		func() error { return t.expectModel(model + "# second") },
+		closeOthers,
+		func() error { return t.write("shop.nines", model+"# third") },
+		func() error { return t.expectModel(model + "# third") },
+		t.expectNoNotice)
 }
 
 // testDeletedFile checks that the page reports a deleted file, and still follows and saves it after a download.

@@ -2,10 +2,18 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"compress/flate"
 	"encoding/base64"
 	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path"
+	"path/filepath"
 	"strings"
+	"time"
 )
 
 // This file tests how the standalone page opens links and keeps the visitor's model.
@@ -58,7 +66,7 @@ func (t *trial) testLinks() error {
 		func() error { return t.expectInView("This link is damaged") })
 }
 
-// testHostedEdits checks that the visitor's edits survive a reload and a new visit, and are replaced only on request.
+// testHostedEdits checks that the visitor's edits survive a reload, a new visit, an example and a link.
 func (t *trial) testHostedEdits() error {
 	const mine = model + "# mine"
 	other := strings.Replace(model, "1h", "2h", 1)
@@ -68,23 +76,114 @@ func (t *trial) testHostedEdits() error {
 		func() error { return t.typeText("# mine") },
 		t.reload,
 		func() error { return t.expectModel(mine) },
-		func() error { return t.expectNowhere("Replace your") },
+		t.expectNoNotice,
 		func() error { return t.visit("") },
 		func() error { return t.expectModel(mine) },
 		func() error { return t.expectDownload("model.nines", mine) },
 		func() error { return t.pick("examples", "1") },
-		func() error { return t.expectInView("Replace your edited model with the example") },
-		func() error { return t.press("Keep my model") },
-		func() error { return t.show(t.standalone + "#" + oldLink(other)) },
-		func() error { return t.expectInView("with the model in the link") },
+		func() error { return t.expectInView(`still in "Your models"`) },
 		func() error { return t.visit(oldLink(other)) },
-		func() error { return t.expectInView("with the model in the link") },
-		func() error { return t.expectModel(mine) },
-		func() error { return t.pictureOnPhone("question") },
-		func() error { return t.press("Replace") },
 		func() error { return t.expectModel(other) },
 		func() error { return t.typeText(undoKeys) },
-		func() error { return t.expectModel(mine) })
+		func() error { return t.expectModel(mine) },
+		func() error { return t.typeText(redoKeys + toEnd + "# more") },
+		func() error { return t.expectStored(other+"# more", mine) })
+}
+
+// expectStored waits until the page has stored exactly the given models, the latest first.
+func (t *trial) expectStored(want ...string) error {
+	return wait("the storage", fmt.Sprintf("%q", want), func() (string, error) {
+		var models []string
+		err := t.run(`return storedModels().reverse()`, &models)
+		return fmt.Sprintf("%q", models), err
+	})
+}
+
+// inMenu presses a button, "open" or "delete", of the entry in the menu of stored models that has the given text.
+func (t *trial) inMenu(button, text string) error {
+	const press = `const entry = [...$("models").children].find(item => item.innerText.includes(arguments[0]))
+		entry.children[arguments[1] === "open" ? 0 : 1].click()
+		$("models").hidePopover()`
+	return errors.Join(t.clickOn("#yours"), pause(), t.expect("models", text), t.run(press, nil, text, button))
+}
+
+// testHostedVersions edits a model in two tabs. The next visit must show the last edit, and the menu both versions.
+func (t *trial) testHostedVersions() error {
+	const a, b = model + "# from A", model + "# from A\n# from B"
+	return t.runSteps("versions",
+		func() error { return t.visit(oldLink(model)) },
+		func() error { return t.expectModel(model) },
+		func() error { return t.typeText("# from A") },
+		func() error {
+			return t.inOtherTab(func() error {
+				return errors.Join(t.show(t.standalone), t.expectModel(a), t.replaceModel(b), pause())
+			})
+		},
+		t.reload,
+		func() error { return t.expectModel(a) },
+		func() error { return t.visit("") },
+		func() error { return t.expectModel(b) },
+		func() error { return t.inMenu("open", "4 lines") },
+		func() error { return t.expectModel(a) },
+		func() error { return t.typeText(undoKeys) },
+		func() error { return t.expectStored(b, a) },
+		func() error { return t.clickOn("#yours") },
+		func() error { return t.pictureOnPhone("menu") },
+		func() error { return t.clickOn("#yours") },
+		func() error { return t.inMenu("delete", "4 lines") },
+		func() error { return t.expectStored(b) },
+		func() error { return t.press("Restore") },
+		// A deleted model stays deleted, although two tabs show it.
+		func() error {
+			return t.inOtherTab(func() error {
+				return errors.Join(t.show(t.standalone), t.expectModel(b), t.inMenu("delete", "# from B"), pause())
+			})
+		},
+		t.reload,
+		func() error { return t.expectModel(b) },
+		func() error { return t.expectStored(a) })
+}
+
+// testHostedAddresses checks that / and /index.html share their models, including those that each has stored on its own.
+func (t *trial) testHostedAddresses() error {
+	folder := filepath.Dir(strings.TrimPrefix(t.standalone, "file://"))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		// http.FileServer would redirect /index.html to /, which many web servers do not.
+		name := cmp.Or(strings.TrimPrefix(path.Clean(r.URL.Path), "/"), "index.html")
+		content, _ := os.ReadFile(filepath.Join(folder, name)) // The page asks for no missing file.
+		http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(content))
+	}))
+	defer server.Close()
+	const storeApart = `localStorage["nines / models"] = JSON.stringify([arguments[0]])
+		localStorage["nines /index.html models"] = JSON.stringify([arguments[1]])`
+	return t.runSteps("addresses",
+		func() error { return t.show(server.URL + "/page.css") },
+		func() error { return t.run(storeApart, nil, model, pool) },
+		func() error { return t.show(server.URL + "/index.html") },
+		func() error { return t.expectModel(pool) },
+		func() error { return t.typeText("# more") },
+		t.newTab,
+		func() error { return t.show(server.URL + "/") },
+		func() error { return t.expectModel(pool + "# more") },
+		func() error { return t.expectStored(pool+"# more", model) })
+}
+
+// testRefusedStorage checks that the page asks before it replaces a model that it could not store.
+func (t *trial) testRefusedStorage() error {
+	return t.runSteps("full",
+		func() error { return t.visit(oldLink(model)) },
+		func() error { return t.expectModel(model) },
+		func() error { return t.run(`Storage.prototype.setItem = () => { throw new Error("full") }`, nil) },
+		func() error { return t.typeText("# mine") },
+		func() error { return t.expectAsksToLeave(true) },
+		func() error { return t.pick("examples", "1") },
+		func() error { return t.expectInView("Replace it with the example") },
+		func() error { return t.press("Keep my model") },
+		func() error { return t.show(t.standalone + "#" + oldLink(pool)) },
+		func() error { return t.expectInView("with the model in the link") },
+		func() error { return t.expectModel(model + "# mine") },
+		func() error { return t.press("Replace") },
+		func() error { return t.expectModel(pool) })
 }
 
 // expectAddressFollows waits until the address has the model in the editor.
@@ -110,19 +209,14 @@ func (t *trial) testHostedTabs() error {
 		func() error { return t.press("Undo") },
 		func() error { return t.visit("") },
 		func() error { return t.expectModel(model) },
-		// A tab that replaces the model leaves it stored for the tab that still shows it.
+		// A tab that empties the editor leaves the model stored for the tab that still shows it.
 		func() error {
 			return t.inOtherTab(func() error {
-				return errors.Join(t.show(t.standalone), t.expectModel(model), t.pick("examples", "1"), t.press("Replace"), pause())
+				return errors.Join(t.show(t.standalone), t.expectModel(model), t.replaceModel(""), pause())
 			})
 		},
 		func() error { return t.visit("") },
-		func() error { return t.expectModel(model) },
-		// A model that the visitor has agreed to replace does not come back.
-		func() error { return t.pick("examples", "1") },
-		func() error { return t.press("Replace") },
-		func() error { return t.visit("") },
-		func() error { return t.expect("verdict", "SLO met") })
+		func() error { return t.expectModel(model) })
 }
 
 // testHostedBack checks that a model which the Back button brings back still counts as the visitor's work.
@@ -134,13 +228,11 @@ func (t *trial) testHostedBack() error {
 		func() error { return t.typeText("# mine") },
 		t.expectAddressFollows,
 		func() error { return t.show(t.standalone + "#" + oldLink(pool)) },
-		func() error { return t.expect("bar", "with the model in the link") },
-		func() error { return t.press("Replace") },
 		func() error { return t.expectModel(pool) },
 		t.back,
 		func() error { return t.expectModel(mine) },
 		func() error { return t.pick("examples", "1") },
-		func() error { return t.expect("bar", "Replace your edited model") },
+		func() error { return t.expect("bar", `still in "Your models"`) },
 		func() error { return t.visit("") },
 		func() error { return t.expectModel(mine) })
 }

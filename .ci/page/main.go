@@ -106,9 +106,19 @@ var tests = []struct {
 	{"missing parts", (*trial).testMissingParts},
 	{"chosen service", (*trial).testChosenService},
 	{"line on phone", (*trial).testLineOnPhone},
+	{"kept edits", (*trial).testKeptEdits},
+	{"many tabs", (*trial).testManyTabs},
+	{"busy", (*trial).testBusy},
+	{"other service", (*trial).testOtherService},
+	{"slider names", (*trial).testSliderNames},
+	{"notes of an import", (*trial).testImportNotes},
+	{"margins", (*trial).testMargins},
 	{"hosted links", (*trial).testLinks},
 	{"hosted edits", (*trial).testHostedEdits},
 	{"hosted tabs", (*trial).testHostedTabs},
+	{"hosted versions", (*trial).testHostedVersions},
+	{"hosted addresses", (*trial).testHostedAddresses},
+	{"hosted without storage", (*trial).testRefusedStorage},
 	{"hosted back", (*trial).testHostedBack},
 	{"hosted after damage", (*trial).testAfterDamagedLink},
 	{"hosted count", (*trial).testHostedCount},
@@ -325,12 +335,6 @@ func (t *trial) testEditing(name string) error {
 
 		// Load one of the page's example models.
 		func() error { return t.pick("examples", "1") },
-		func() error {
-			if name == "watch" {
-				return nil
-			}
-			return t.press("Replace")
-		},
 		func() error { return t.expectDowntime("shop", "24.4 min") },
 		func() error { return t.picture(name + "-wide") },
 		func() error { return t.pictureOnPhone(name + "-narrow") },

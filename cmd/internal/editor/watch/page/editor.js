@@ -11,10 +11,16 @@ let gesture = null // the typing or dragging that made the last change
 // gesture, which is any object, are one undo step.
 function change(value, partOf = null) {
   if (value === version.text) return
-  if (!partOf || partOf !== gesture) undoSteps.push(version.text)
+  if (!partOf || partOf !== gesture) addUndoStep(version.text)
   gesture = partOf
-  redoSteps.length = 0
   display(value, !partOf)
+}
+
+// addUndoStep makes value the text that Undo brings next.
+function addUndoStep(value) {
+  undoSteps.push(value)
+  gesture = null
+  redoSteps.length = 0
 }
 
 // travel undoes or redoes a change. It moves a step from one list to the other.

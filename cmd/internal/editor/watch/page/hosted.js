@@ -1,5 +1,5 @@
 // The keeper for the standalone page, which keeps the model in the address and in the browser's storage. The storage of
-// the tab serves a reload, and the lasting storage has the edited model of each tab. The next visit shows the latest.
+// the tab serves a reload, and the lasting storage has every edited model. The next visit shows the one edited last.
 "use strict"
 
 // toLink encodes a model for the part of the address after #. The format "deflate" (zlib) has a checksum.
@@ -23,23 +23,22 @@ async function fromLink(link) {
 }
 
 let ownLink = "" // the link that the page last wrote
-let linked = "" // the model of the last link that it opened
-let isStored = true // false if the browser has refused to store the model
-let kept = null // this tab's entry in the lasting storage
 let linking = 0 // the timer that updates the address
+const given = new Set() // the models of opened links, and deleted models
 
 // isEdited reports whether the model is the visitor's own work.
-const isEdited = () => text.value.trim() !== "" && text.value !== linked && start.examples.every(e => e.text !== text.value)
+const isEdited = () => text.value.trim() !== "" && !given.has(text.value) && start.examples.every(e => e.text !== text.value)
 
 // isLinkInQuestion reports whether the address has a link that the page has not opened, and must therefore keep.
 const isLinkInQuestion = () => Boolean($("opened") ?? $("damaged"))
 
 const keeper = {
   fileName: () => "model.nines",
-  isAtRisk: () => !isStored && isEdited(),
-  loadExample: example => askToReplace("example", `the example "${example.name}"`, () => load(example.text)),
+  isAtRisk: () => isEdited() && !storedModels().includes(text.value),
+  loadExample: example => replaceModel("example", `the example "${example.name}"`, example.text),
   changed() {
     notify("damaged")
+    notify("left")
     storeInTab()
     storeForNextVisit()
     clearTimeout(linking)
@@ -51,18 +50,111 @@ const keeper = {
 // storeInTab stores the model with the link that it supersedes, because the address follows only after a delay.
 function storeInTab() {
   const link = isLinkInQuestion() ? null : location.hash.slice(1)
-  isStored = store("sessionStorage", "model", { text: text.value, link, isEdited: isEdited() })
+  store("sessionStorage", "model", { text: text.value, link, isEdited: isEdited() })
 }
 
-const storedModels = () => stored("localStorage", "models") ?? []
+// ---- The stored models
 
-// storeForNextVisit replaces or removes this tab's entry in the lasting storage, and leaves those of other tabs.
+let kept = null // the stored model that this tab's next edit replaces
+let previous = null // the text before the current change
+const switches = [] // the pairs of models of which one has replaced the other in the editor
+
+// storedModels returns the texts in the lasting storage, the one edited last at the end.
+const storedModels = path => stored("localStorage", "models", path) ?? []
+
+function storeModels(models) {
+  const isStored = store("localStorage", "models", models)
+  showModels()
+  return isStored
+}
+
+// mergeStorage moves the models that earlier versions stored under the address with index.html.
+function mergeStorage() {
+  const path = folder + "index.html"
+  const lists = [storedModels(), storedModels(path)]
+  if (!lists[1].length) return
+  if (location.pathname !== path) lists.reverse() // The latest model of this address stays the latest.
+  const latestFirst = new Set(lists.flat().reverse())
+  if (storeModels([...latestFirst].reverse())) localStorage.removeItem(storageKey("models", path))
+}
+
+// storeForNextVisit follows a change of the text. An edit replaces or removes this tab's stored model. A switch to another
+// model replaces none, also when it is undone or redone.
 function storeForNextVisit() {
-  if (kept === null && !isEdited()) return
+  const before = previous
+  previous = text.value
+  if (before === text.value) return
+  if (before === null || switches.some(pair => pair.includes(before) && pair.includes(text.value))) return adopt()
+  const others = storedModels().filter(model => model !== kept)
   const own = isEdited() ? [text.value] : []
-  const others = storedModels().filter(model => model !== kept && !own.includes(model))
-  if (store("localStorage", "models", [...others, ...own])) kept = own[0] ?? null
+  if (!storeModels([...others.filter(model => !own.includes(model)), ...own])) return
+  kept = isEdited() && !others.includes(text.value) ? text.value : null
 }
+
+// adopt makes the model in the editor this tab's stored model. That is no edit, so it does not become the latest.
+function adopt() {
+  kept = isEdited() ? text.value : null
+  if (keeper.isAtRisk()) storeModels([kept, ...storedModels()])
+  else showModels()
+}
+
+// showModels fills the menu of stored models. Versions of one model begin alike, so each also shows a line of its own.
+function showModels() {
+  const models = storedModels().reverse()
+  $("yours").hidden = !models.length
+  $("yours").textContent = `Your models (${models.length})`
+  if (!$("models").matches(":popover-open")) return
+  if (!models.length) return $("models").hidePopover()
+  const lines = models.map(model => new Set(model.trim().split("\n")))
+  $("models").replaceChildren(...models.map((model, i) => {
+    const own = [...lines[i]].find(line => line.trim() && lines.every((other, k) => k === i || !other.has(line)))
+    const count = model.trim().split("\n").length
+    const facts = [`${count} line${count > 1 ? "s" : ""}`, own && brief(own, 70)]
+    const name = brief(model)
+    const details = make("small", {}, facts.filter(Boolean).join(" · "))
+    const open = make("button", { ariaCurrent: model === text.value, onclick: () => openStored(model) }, name, details)
+    return make("li", {}, open, make("button", { ariaLabel: "Delete " + name, onclick: () => deleteStored(model) }, "Delete"))
+  }))
+}
+
+function openStored(model) {
+  $("models").hidePopover()
+  given.delete(model)
+  if (model === text.value) adopt()
+  else replaceModel("example", "the stored model", model)
+}
+
+function deleteStored(model) {
+  store("localStorage", "deleted", model) // tells the other tabs, which would store it again if they show it
+  store("localStorage", "deleted", null)
+  disown(model)
+  storeModels(storedModels().filter(other => other !== model))
+  const restore = () => {
+    given.delete(model)
+    storeModels([model, ...storedModels().filter(other => other !== model)])
+    adopt()
+    storeInTab()
+    notify("deleted")
+  }
+  notify("deleted", `Deleted "${brief(model)}".`, { Restore: restore, OK: () => notify("deleted") })
+}
+
+// disown keeps a deleted model out of the storage. If the editor has it, it stays there, and an edit stores it anew.
+function disown(model) {
+  if (model !== text.value) return
+  given.add(model)
+  kept = null
+  keeper.changed()
+}
+
+addEventListener("storage", event => {
+  if (event.key === storageKey("deleted")) disown(JSON.parse(event.newValue))
+  else if (keeper.isAtRisk()) adopt() // Another tab has opened this tab's model, and has edited it.
+  showModels()
+})
+$("models").ontoggle = showModels
+
+// ---- Opening models
 
 async function updateAddress() {
   const before = location.hash
@@ -74,20 +166,24 @@ async function updateAddress() {
   storeInTab()
 }
 
-// askToReplace calls replace, but first asks if the model has edits. `what` names the new model.
-function askToReplace(topic, what, replace) {
+// replaceModel loads a model that `what` names. It first asks if the browser has refused to store the current one.
+function replaceModel(topic, what, model) {
   const close = () => {
     notify(topic)
     keeper.changed()
   }
   const accept = () => {
-    replace()
+    const leavesStored = isEdited() && !keeper.isAtRisk()
+    switches.push([text.value, model])
+    load(model)
     notify("opened") // Either answer settles both questions.
     notify("example")
     keeper.changed()
+    if (leavesStored) notify("left", 'The model that you edited is still in "Your models".', { OK: () => notify("left") })
   }
-  if (!isEdited()) return accept()
-  notify(topic, `Replace your edited model with ${what}?`, { Replace: accept, "Keep my model": close, Download: download })
+  if (!keeper.isAtRisk()) return accept()
+  const question = `The browser has not stored your edited model. Replace it with ${what}?`
+  notify(topic, question, { Replace: accept, "Keep my model": close, Download: download })
 }
 
 // openLink shows the model that fromLink has found in the address. isOwnWork says that the page wrote that link for an
@@ -103,10 +199,8 @@ function openLink(model, isOwnWork) {
   } else if (model === text.value) {
     keeper.changed()
   } else {
-    askToReplace("opened", "the model in the link", () => {
-      linked = isOwnWork ? "" : model
-      load(model)
-    })
+    if (!isOwnWork) given.add(model)
+    replaceModel("opened", "the model in the link", model)
   }
   storeInTab()
 }
@@ -120,8 +214,7 @@ async function openPage() {
   const isReload = link === tab?.link
   const opensLink = link !== "" && !isReload
   const model = opensLink ? await fromLink(link) : tab?.text ?? start.examples[0].text
-  kept = edited
-  if (edited === null && !(opensLink && isOwnWork)) linked = model ?? ""
+  if (edited === null && !(opensLink && isOwnWork)) given.add(model)
   if (edited === null && opensLink) choose("")
   begin(edited ?? model ?? "")
   if (opensLink) openLink(model, isOwnWork)
@@ -132,9 +225,6 @@ addEventListener("hashchange", async () => {
   clearTimeout(linking)
   const isOwnWork = history.state?.isEdited
   openLink(await fromLink(location.hash.slice(1)), isOwnWork)
-})
-addEventListener("storage", () => { // A tab that has opened with this tab's model takes that entry for its own.
-  if (kept !== null && !storedModels().includes(kept)) store("localStorage", "models", [kept, ...storedModels()])
 })
 $("link").hidden = false
 $("link").onclick = () => afterWaiting(async () => {
@@ -149,4 +239,5 @@ $("link").onclick = () => afterWaiting(async () => {
 })
 $("file").textContent = "Predict the availability of your system. The model stays in your browser."
 engine.open()
+mergeStorage()
 openPage()

@@ -1,16 +1,34 @@
 // The engine for `nines watch`, which sends models to the server on this machine.
+//
+// A browser opens at most six connections to a server, for all its tabs together. To keep one free for saving, the tabs
+// share one stream of events, and take turns with each of the four kinds of requests.
 "use strict"
 
 const engine = {
   // open calls follow with the state of the file, now and whenever it changes. It calls stopped if the server is gone.
   open(follow, stopped) {
-    const events = new EventSource("events")
-    events.onmessage = event => follow(JSON.parse(event.data))
-    events.onerror = stopped
+    const tabs = new BroadcastChannel(location.pathname)
+    const handle = news => (news === "stopped" ? stopped() : follow(news))
+    tabs.onmessage = ({ data }) => data === "joined" || handle(data)
+    tabs.postMessage("joined")
+    navigator.locks.request(location.pathname, () => {
+      const share = news => {
+        tabs.onmessage = () => tabs.postMessage(news) // for a tab that joins later
+        tabs.postMessage(news)
+        handle(news)
+      }
+      const events = new EventSource("events")
+      events.onmessage = event => share(JSON.parse(event.data))
+      events.onerror = () => share("stopped")
+      return new Promise(() => {}) // holds the lock until this tab is closed
+    })
   },
   // ask evaluates a model. kind is "answer", "complete", "plan" or "sliders". signal, if given, can abort the request.
   // early, if given, receives each pending answer that comes before the result.
-  async ask(kind, text, service, signal, early) {
+  ask(kind, text, service, signal, early) {
+    return navigator.locks.request(kind, { signal }, () => this.askNow(kind, text, service, signal, early))
+  },
+  async askNow(kind, text, service, signal, early) {
     const response = await this.post(`${kind}?service=${encodeURIComponent(service)}`, text, signal)
     if (!early) return response.json()
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader()

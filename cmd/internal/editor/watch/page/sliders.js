@@ -4,7 +4,7 @@
 // A slider has its elements, its stops, the index `at` of the stop that the model has, and the range of that text.
 // `moved` is the version that its last move made. Other numbers may rule out some stops of a limited slider, such as a
 // count. Its stops are known to be valid for the version `checked`.
-let sliders = new Map() // by name
+let sliders = new Map() // by key
 let slidersText = null // the model that the ranges refer to
 let slidersVersion = null // the version of the page with that model
 
@@ -15,15 +15,14 @@ function showParams({ params, moreParams, text: source }) {
   const old = sliders
   const places = ranges(source, params)
   sliders = new Map(params.map((p, i) => {
-    const namesakes = params.filter(other => other.name === p.name)
-    const key = `${p.name} ${namesakes.indexOf(p)} of ${namesakes.length}`
-    const slider = Object.assign(old.get(key) ?? newSlider(p), places[i], { share: p.share, isLimited: p.isLimited })
+    const slider = Object.assign(old.get(p.key) ?? newSlider(p), places[i], { share: p.share, isLimited: p.isLimited })
+    slider.name.data = slider.input.ariaLabel = p.name
     const keepsStops = slider.moved === version || isWaiting(slider) || p.isLimited
     if (!keepsStops || slider.stops?.[slider.at].text !== p.stops[p.at].text) {
       setStops(slider, p)
       slider.checked = null
     }
-    return [key, slider]
+    return [p.key, slider]
   }))
   const areSame = sliders.size === old.size && [...sliders.keys()].every(key => old.has(key))
   const all = [...sliders.values()]
@@ -46,7 +45,7 @@ function showParams({ params, moreParams, text: source }) {
 const isUnchecked = slider => slider.isLimited && slider.checked !== version
 
 // checking requests the stops that keep the model valid. If that fails, the limited sliders get all their stops.
-const checking = whenIdle("sliders", ({ params }) => {
+const checking = whenIdle("Checking the sliders…", (about, signal) => askAbout("sliders", about, signal), ({ params }) => {
   if (good.version !== version) return
   showChecked(params?.length ? params : good.params)
   sliders.forEach(move)
@@ -72,9 +71,9 @@ function setStops(slider, { stops, at }, shown = at) {
 }
 
 function newSlider(p) {
-  const slider = { input: make("input", { type: "range", ariaLabel: p.name }), value: make("output"), whole: make("small") }
+  const slider = { name: new Text(), input: make("input", { type: "range" }), value: make("output"), whole: make("small") }
   const title = Object.hasOwn(start.words, p.keyword) ? start.words[p.keyword].replaceAll("`", "") : ""
-  slider.label = make("label", { title }, make("span", {}, p.name, slider.whole), slider.input, slider.value)
+  slider.label = make("label", { title }, make("span", {}, slider.name, slider.whole), slider.input, slider.value)
   slider.input.oninput = () => {
     slider.gesture ??= {}
     showStop(slider)

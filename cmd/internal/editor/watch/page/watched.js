@@ -29,7 +29,7 @@ const keeper = {
 async function save(saved) {
   if (inConflict()) return notify("undecided", 'Not saved: first choose "Load the file" or "Keep my edits".')
   try {
-    file = { ...file, ...(await engine.save(saved, base)), problem: "" }
+    file = { ...file, ...(await busyWith("Saving…", engine.save(saved, base))), problem: "" }
     settle(saved)
   } catch (error) {
     const reason = error.message.trim().replace(/\.?$/, ".")
@@ -53,6 +53,21 @@ function loadFile() {
   settle(text.value)
 }
 
+// keepEdits ends a conflict in favor of the editor. Undo then brings the file, even after a save has replaced it.
+function keepEdits() {
+  if (file.text !== text.value) addUndoStep(file.text)
+  settle(file.text)
+}
+
+// fileOnDisk returns a collapsed view of the file, in which the lines that are new since base are marked.
+function fileOnDisk() {
+  const known = new Set(base.split("\n"))
+  const view = make("pre", { tabIndex: 0 })
+  for (const line of file.text.split("\n")) view.append(known.has(line) ? line : make("mark", {}, line), "\n")
+  const ontoggle = () => (view.scrollTop = (view.querySelector("mark")?.offsetTop ?? 0) - 2 * lineHeight())
+  return make("details", { ontoggle }, make("summary", {}, "Show the file on disk"), view)
+}
+
 // showFile displays the state of the file.
 function showFile() {
   $("file").textContent = file.name
@@ -63,8 +78,9 @@ function showFile() {
     const message = file.isGone ? `${file.name} has been deleted or moved. Save the model to create it again.` : file.problem
     notify("changed", message, { ...(file.isGone && { Save: keeper.save }), Download: download })
   } else if (inConflict()) {
-    const choices = { "Load the file": loadFile, "Keep my edits": () => settle(file.text), Download: download }
+    const choices = { "Load the file": loadFile, "Keep my edits": keepEdits, Download: download }
     notify("changed", "The file changed on disk, and you have unsaved edits here.", choices)
+    $("changed").append(fileOnDisk())
   } else {
     notify("changed")
   }
