@@ -5,6 +5,8 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+	"path"
+	"slices"
 	"strings"
 
 	"nines/model"
@@ -35,14 +37,36 @@ func hostOf(address string) string {
 	return address
 }
 
-// hostInURL returns the host of a URL, or "" if it has none. The other parts may be secret. For a malformed URL, it
-// returns an address that identifies no service, so that the call is reported as ignored.
+// foldHost returns the form that all spellings of a host share.
+func foldHost(host string) string { return strings.ToLower(strings.TrimSuffix(host, ".")) }
+
+// hasPublicDomain reports whether a host is under one of the commonest top-level domains. Many others, such as "dev",
+// "shop" or "qa", are also names of namespaces.
+func hasPublicDomain(host string) bool {
+	return slices.Contains([]string{".com", ".net", ".org", ".io"}, path.Ext(foldHost(host)))
+}
+
+// hasClusterDomain reports whether a host is the full name of a Kubernetes Service or of one of its pods.
+func hasClusterDomain(host string) bool { return strings.Contains(host+".", ".svc.") }
+
+// hostInURL returns the host of a URL, or "" if it has none. The other parts may be secret. If the URL is malformed or
+// its host may be secret too, it returns an address that identifies no service, so that the call is reported as ignored.
 func hostInURL(text string) string {
 	u, err := url.Parse(text)
-	if err != nil {
+	if err != nil || mayBeCredential(u) {
 		return netip.IPv4Unspecified().String()
 	}
-	return strings.ToLower(u.Hostname())
+	return foldHost(u.Hostname())
+}
+
+// mayBeCredential reports whether the host of u may be a piece of a credential that has an unescaped "/", "?" or "#", as
+// in "https://to/ken@example.com". A dot proves nothing, because tokens and user names have dots too.
+func mayBeCredential(u *url.URL) bool {
+	if u.Host == "" || !strings.Contains(u.EscapedPath()+u.RawQuery+u.EscapedFragment(), "@") {
+		return false
+	}
+	host := u.Hostname()
+	return u.User != nil || !hasPublicDomain(host) && !hasClusterDomain(host)
 }
 
 // isIPOrLocalhost reports whether an address is an IP address or localhost, which does not show what runs there.

@@ -162,6 +162,8 @@ type spanStore struct {
 	index  map[string]int32  // the index in names of each name that intern has added
 	count  int               // the number of spans
 
+	peers map[string]*peerName // by the result of foldHost
+
 	// By ID: a hash of the operation of each root span that sends. A spanRecord has no room for it.
 	rootOperations map[uint64]int32
 
@@ -184,6 +186,34 @@ func (s *spanStore) intern(text string) int32 {
 		s.names = append(s.names, strings.Clone(text))
 	}
 	return i
+}
+
+// A peerName is the one entry in spanStore.names for all spellings of a peer.
+type peerName struct {
+	index   int32
+	isNamed bool // an attribute other than a URL gave the spelling
+}
+
+// internPeer is like intern, but ignores case and a final dot. Stored drafts spell a peer as its attributes do, so a URL
+// never changes the spelling. Among attributes, the plainest spelling counts.
+func (s *spanStore) internPeer(text string, isInURL bool) int32 {
+	key := foldHost(text)
+	p := s.peers[key]
+	if p == nil {
+		if s.peers == nil {
+			s.peers = map[string]*peerName{}
+		}
+		p = &peerName{index: int32(len(s.names))}
+		s.peers[strings.Clone(key)] = p
+		s.names = append(s.names, strings.Clone(text))
+	}
+	old := s.names[p.index]
+	isPlainer := len(text) < len(old) || len(text) == len(old) && text > old // lower case sorts last
+	if !isInURL && (!p.isNamed || isPlainer) {
+		s.names[p.index] = strings.Clone(text)
+		p.isNamed = true
+	}
+	return p.index
 }
 
 // hashID combines a trace ID and a span ID into a 64-bit hash. It returns noID if, and only if, the span ID is
@@ -280,11 +310,12 @@ func (s *spanStore) add(service int32, x *span) {
 	if record.toStore && isIPOrLocalhost(peer) { // "redis" is a better name than an IP address or localhost
 		peer = system
 	}
-	if peer == "" && record.kind.sends() {
+	isInURL := peer == ""
+	if isInURL && record.kind.sends() {
 		peer = hostInURL(cmp.Or(tag["url.full"], tag["http.url"]))
 	}
 	if peer != "" && record.kind.sends() {
-		record.label = s.intern(peer)
+		record.label = s.internPeer(peer, isInURL)
 	}
 	s.count++
 	list := &s.shards[shardOf(record.id)]
@@ -406,7 +437,7 @@ func (s *spanStore) countCalls(r *decoder, at model.Pos) {
 	s.findProfiles()
 	s.markForwardedProbes()
 	answered, calleeOf := s.countAnswered(r, at)
-	r.webhooks = s.findWebhooks(r.tracedServices(), answered, calleeOf)
+	r.webhooks = s.findWebhooks(r, answered, calleeOf)
 	s.countUnanswered(r, at, answered, calleeOf)
 
 	// The spans are in the order of their hashes, so sort the new calls by name.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/importer/topology"
 	"nines/model"
@@ -19,23 +18,32 @@ const (
 	mostListedHosts  = 100 // for one service
 )
 
-// findWebhooks returns, by caller, the sorted unknown hosts that get only one or two calls, if there are many. The last
-// two arguments are the results of countAnswered.
-func (s *spanStore) findWebhooks(services directory, answered map[uint64]bool, calleeOf map[route]string) map[string][]string {
-	calls := map[string]int{} // by peer
-	routes := map[route]bool{}
+// findWebhooks returns, by caller, the sorted unknown hosts that get only one or two calls in many requests, if there are
+// many such hosts. The last two arguments are the results of countAnswered.
+func (s *spanStore) findWebhooks(r *decoder, answered map[uint64]bool, calleeOf map[route]string) map[string][]string {
+	calls := map[string]int{}           // by peer
+	routes := map[route][]*spanRecord{} // with their first calls
 	for x := range s.all {
 		if x.hasPeer() && !answered[x.id] {
 			calls[s.names[x.label]]++
-			if x.kind == client && !x.toStore {
-				routes[route{caller: s.names[x.service], peer: s.names[x.label]}] = true
+			to := route{caller: s.names[x.service], peer: s.names[x.label]}
+			if x.kind == client && !x.toStore && calls[to.peer] <= mostWebhookCalls {
+				routes[to] = append(routes[to], x)
 			}
 		}
 	}
+	for _, set := range r.requests {
+		set.compact()
+	}
+	isInSmallSample := func(x *spanRecord) bool {
+		from := s.requestOf(x).seenBy(s.profiles[x.service]).origin
+		return r.requests[s.names[x.service]].fewest(from, nil) < minRequests
+	}
+	services := r.tracedServices()
 	hosts := map[string][]string{}
-	for to := range routes {
+	for to, spans := range routes {
 		_, isAnswered := calleeOf[to]
-		isRare := calls[to.peer] <= mostWebhookCalls && to.caller != ""
+		isRare := calls[to.peer] <= mostWebhookCalls && to.caller != "" && !slices.ContainsFunc(spans, isInSmallSample)
 		if isRare && !isAnswered && isUnknownHost(to.peer) && services.serviceAt(to.peer, to.caller) == "" {
 			hosts[to.caller] = append(hosts[to.caller], to.peer)
 		}
@@ -47,11 +55,10 @@ func (s *spanStore) findWebhooks(services directory, answered map[uint64]bool, c
 	return hosts
 }
 
-// isUnknownHost reports whether a peer has a domain outside the cluster, and is no store or managed service.
+// isUnknownHost reports whether a peer has a public domain, and is no store or managed service.
 func isUnknownHost(peer string) bool {
 	host := hostOf(peer)
-	hasDomain := strings.Contains(host, ".") && !strings.Contains(host+".", ".svc.") && !isIPOrLocalhost(host)
-	return hasDomain && topology.Address{Host: host}.Software() == ""
+	return hasPublicDomain(host) && !hasClusterDomain(host) && topology.Address{Host: host}.Software() == ""
 }
 
 // addWebhooks lists the hosts as not modeled, and asks about them once. caller is the long name of their client.

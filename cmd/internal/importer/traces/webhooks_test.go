@@ -2,6 +2,7 @@ package traces
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -29,6 +30,14 @@ func TestURLs(t *testing.T) {
 		{url: "/relative", want: shop},
 		{url: "http://[fd00::1]:80/secret", want: shop, notes: 1},
 		{url: "https://secret:secret/secret@pay.example.com", want: shop, notes: 1},
+		{url: "https://secret/secret=@pay.example.com/v1", want: shop, notes: 1},
+		{url: "https://secret.secret:123/secret@pay.example.com", want: shop, notes: 1},
+		{url: "https://secret?secret@pay.example.com", want: shop, notes: 1},
+		{url: "https://secret:#secret@pay.example.com", want: shop, notes: 1},
+		{url: "https://secret@secret.com:1/secret@pay.example.com", want: shop, notes: 1},
+		{url: "https://pay.example.com/users/secret@secret.com", want: shop + "pay.example.com (pay.example.com)"},
+		{url: "http://pay/users/secret%40secret.com", want: shop + "pay (pay)"},
+		{url: "/users/secret@secret.com", want: shop},
 	} {
 		for _, attribute := range []string{"url.full", "http.url"} {
 			top, problems := Decode(file(withURLs(attribute, []string{c.url}, c.more...)))
@@ -42,6 +51,15 @@ func TestURLs(t *testing.T) {
 	}
 }
 
+// requestsTo returns a resource with the given number of root spans, which call nothing.
+func requestsTo(service, kind string, n int) string {
+	var spans []string
+	for i := range n {
+		spans = append(spans, fmt.Sprintf("%s e%d 0", kind, i))
+	}
+	return resource(service, spans...)
+}
+
 // TestWebhooks checks that many rare hosts give one question, and that the other callees stay beside them.
 func TestWebhooks(t *testing.T) {
 	for _, c := range []struct{ hosts, calls, ignored, questions int }{
@@ -53,12 +71,61 @@ func TestWebhooks(t *testing.T) {
 		urls = append(urls, "//cart", "//stock.shop.svc", "//files.s3.amazonaws.com")
 		const others = 4
 		for i := range c.hosts {
-			urls = append(urls, fmt.Sprintf("https://hooks.customer%d.example/in", i))
+			urls = append(urls, fmt.Sprintf("https://hooks%d.example.com/in", i))
 		}
-		top, _ := Decode(file(withURLs("url.full", urls)))
+		top, _ := Decode(file(withURLs("url.full", urls, requestsTo("shop", "server", minRequests-1))))
 		calls := len(top.Find("shop").Calls) - others
 		if calls != c.calls || len(top.Ignored) != c.ignored || len(top.Questions) != c.questions {
 			t.Errorf("%d hosts: got %d calls, %d ignored items and %v", c.hosts, calls, len(top.Ignored), top.Questions)
+		}
+	}
+}
+
+// Hosts stay dependencies if they may be private, or if the sample is too small to show that few requests need them.
+func TestNoWebhooks(t *testing.T) {
+	many := requestsTo("shop", "server", minRequests)
+	for _, c := range []struct{ domain, others string }{
+		{"default", many},
+		{"dev", many},
+		{"corp.internal", many},
+		{"shop.svc.example.com", many},
+		{"example.com", requestsTo("shop", "server", 0)},
+		{"example.com", requestsTo("shop", "server", minRequests-2)},
+		{"example.com", requestsTo("shop", "consumer", minRequests)},
+	} {
+		var hosts []string
+		for i := range fewestWebhooks {
+			hosts = append(hosts, fmt.Sprintf("app%d.%s", i, c.domain))
+		}
+		top, _ := Decode(file(withURLs("server.address", hosts, c.others)))
+		if len(top.Find("shop").Calls) != len(hosts) || top.Ignored != nil {
+			t.Errorf("%s: got %s, without %v", c.domain, summary(top), top.Ignored)
+		}
+	}
+}
+
+// All spellings of a host are one dependency, in any order. It keeps the name that stored drafts have from an attribute.
+func TestSpellingsOfHost(t *testing.T) {
+	for _, c := range []struct {
+		named []string
+		want  string
+	}{
+		{nil, "pay.example.com"},
+		{[]string{"Pay.Example.com"}, "Pay.Example.com"},
+		{[]string{"PAY.example.com", "pay.example.com.", "pay.example.com"}, "pay.example.com"},
+	} {
+		spans := []string{strings.ReplaceAll(
+			resource("shop", "server 1 0", "client 2 1 //Pay.Example.com", "client 3 1 //pay.example.com."),
+			"peer.service", "http.url")}
+		for i, name := range c.named {
+			spans = append(spans, resource("shop", fmt.Sprintf("client c%d 1 %s", i, name)))
+		}
+		for range 2 {
+			top, _ := Decode(file(`{"resourceSpans":[` + strings.Join(spans, ",") + `]}`))
+			if calls := top.Find("shop").Calls; len(calls) != 1 || calls[0].To != c.want {
+				t.Errorf("%v: got %s", c.named, summary(top))
+			}
+			slices.Reverse(spans)
 		}
 	}
 }
