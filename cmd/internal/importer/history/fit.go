@@ -225,7 +225,7 @@ func (h *History) uptime(f *Fit, component string, outages []outage) float64 {
 // the deploys whose share of failed requests is known. It returns ErrTooFewDeploys if there are more bad deploys than
 // f.Deploys.
 func (f *Fit) fitDeploys(incidents []Incident) error {
-	var rollbacks repairTimes
+	rollbacks := repairTimes{unseen: f.unseen}
 	// These are totals over the bad deploys whose share of failed requests is known.
 	var measured struct{ count, length, lost float64 } // their number, and the length and lost time of their outages
 
@@ -241,14 +241,7 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 			measured.length += outage.length()
 			measured.lost += outage.lost
 		}
-		// A repairTimes averages the lost time, but f.Undo is the mean length. The two are equal for an outage in which
-		// all requests fail.
-		asTotalOutage := outage
-		asTotalOutage.lost = outage.length()
-		if !outage.open {
-			asTotalOutage.lost = cmp.Or(outage.length(), f.unseen)
-		}
-		rollbacks.add(asTotalOutage)
+		rollbacks.addLength(outage)
 	}
 	if f.BadDeploys > f.Deploys {
 		return fmt.Errorf("%w (%d bad, %d in total)", ErrTooFewDeploys, f.BadDeploys, f.Deploys)
@@ -295,7 +288,7 @@ func estimateShare(k, n float64) Estimate {
 func (f *Fit) fitComponent(name string, units int, outages []outage, uptime float64, o *Options) Component {
 	prior, known := o.Known[name]
 	c := Component{Name: name, Units: units, Known: known, Up: uptime}
-	repairs := repairTimes{prior: prior.Repair, unseen: f.unseen}
+	repairs := repairTimes{prior: prior.Repair, unseen: f.unseen, precise: f.Monitored}
 	for _, outage := range outages {
 		f.countOutage(&c, outage, o)
 		if !outage.start().Before(f.From) {

@@ -21,12 +21,16 @@ import (
 //
 // A repair that has not ended is a censored observation. It weights the posterior with the probability of
 // lasting at least that long.
+//
+// A repair that the table rounds to nothing has no measured logarithm. It counts in the mean, but not in mu or s².
 type repairTimes struct {
-	prior  float64   // the mean repair time in seconds if it is known in advance, or 0
-	unseen float64   // see Fit.unseen
-	logs   []float64 // the logarithms of the finished repair times
-	open   []float64 // the logarithms of the times so far of unfinished repairs
-	guess  float64   // the longest time in seconds that was guessed for a repair of unknown length, or 0
+	prior   float64   // the mean repair time in seconds if it is known in advance, or 0
+	unseen  float64   // see Fit.unseen
+	precise bool      // a monitor measured the times, so logFloor does not apply
+	logs    []float64 // the logarithms of the finished repair times that have a length
+	rounded []float64 // the logarithms of the times that the other finished repairs count as
+	open    []float64 // the logarithms of the times so far of unfinished repairs
+	guess   float64   // the longest time in seconds that was guessed for a repair of unknown length, or 0
 }
 
 // These constants define the prior of the variance of the logarithms.
@@ -60,26 +64,46 @@ const gridSize = 64
 // add records the repair time of an outage. That is o.lost, the length of the outage weighted by the share of requests
 // that failed. A finished outage without a length lasts for r.unseen. An unfinished one is ignored while o.lost is 0.
 // A guessed length is no observation, so it does not narrow the range.
-func (r *repairTimes) add(o outage) {
-	lost := o.lost
-	if lost == 0 && !o.open {
-		lost = r.unseen * o.incidents[0].failedShare()
-	}
+func (r *repairTimes) add(o outage) { r.addTime(o, o.lost, r.unseen*o.incidents[0].failedShare()) }
+
+// addLength is like add, but ignores the share of requests that failed.
+func (r *repairTimes) addLength(o outage) { r.addTime(o, o.length(), r.unseen) }
+
+// addTime records an outage that took the given seconds. If it is finished and they are 0, it counts as unseen seconds.
+func (r *repairTimes) addTime(o outage, seconds, unseen float64) {
 	switch {
 	case o.guessed:
-		r.guess = max(r.guess, lost)
+		r.guess = max(r.guess, cmp.Or(seconds, unseen))
+	case o.open && seconds > 0:
+		r.open = append(r.open, math.Log(seconds))
+	case seconds > 0:
+		r.logs = append(r.logs, math.Log(seconds))
 	case !o.open:
-		r.logs = append(r.logs, math.Log(lost))
-	case lost > 0:
-		r.open = append(r.open, math.Log(lost))
+		r.rounded = append(r.rounded, math.Log(unseen))
 	}
 }
 
-// fallBackOnGuess takes the guessed time as one observation, if nothing else is known about the mean.
+// fallBackOnGuess takes the rounded times as observations, or else the guessed time, if nothing else is known about the
+// mean.
 func (r *repairTimes) fallBackOnGuess() {
-	if r.logs == nil && r.prior == 0 && r.guess > 0 {
+	switch {
+	case r.logs != nil || r.prior > 0:
+	case r.rounded != nil:
+		r.logs, r.rounded = r.rounded, nil
+	case r.guess > 0:
 		r.logs = []float64{math.Log(r.guess)}
 	}
+}
+
+// logFloor returns the least logarithm that a time counts as in the posterior. The log-normal distribution is symmetric,
+// so it would take one tiny time, as from a small share of failed requests, for evidence of huge ones. The limits are
+// chosen, not derived.
+func (r *repairTimes) logFloor() float64 {
+	const seconds, shareOfMean = 30, 0.1
+	if r.precise {
+		return math.Inf(-1)
+	}
+	return math.Log(min(seconds, shareOfMean*r.observed().mean))
 }
 
 // A logPosterior holds the parameters of the normal-inverse-chi-squared posterior of the logarithms of repair times.
@@ -94,14 +118,16 @@ type logPosterior struct {
 // observation.
 func (r *repairTimes) posterior() logPosterior {
 	n := float64(len(r.logs))
+	floor := r.logFloor()
 	mu := 0.0
 	for _, x := range r.logs {
-		mu += x / n
+		mu += max(x, floor) / n
 	}
 	// squares is the sum of the squared deviations, starting with the prior's contribution.
 	squares := priorEvents * priorSigma * priorSigma
 	for _, x := range r.logs {
-		squares += (x - mu) * (x - mu)
+		deviation := max(x, floor) - mu
+		squares += deviation * deviation
 	}
 	freedom := priorEvents + n - 1 // estimating mu uses up one degree of freedom
 	if r.prior > 0 {
@@ -131,6 +157,11 @@ func (r *repairTimes) posteriorMeans() []weighted {
 	for i := range standardNormal {
 		standardNormal[i] = mathext.NormalQuantile(gridProbability(i))
 	}
+	roundedTime := 0.0
+	for _, x := range r.rounded {
+		roundedTime += math.Exp(x)
+	}
+	count := p.n + float64(len(r.rounded))
 	var list []weighted
 	total := 0.0
 	for i := range gridSize {
@@ -139,7 +170,8 @@ func (r *repairTimes) posteriorMeans() []weighted {
 		for _, z := range standardNormal {
 			mu := p.mu + z*math.Sqrt(variance/p.n)
 			weight := r.likelihoodOfOpen(mu, variance)
-			list = append(list, weighted{value: math.Exp(mu + variance/2), weight: weight})
+			mean := p.n/count*math.Exp(mu+variance/2) + roundedTime/count
+			list = append(list, weighted{value: mean, weight: weight})
 			total += weight
 		}
 	}
@@ -192,9 +224,10 @@ func (r *repairTimes) estimateMean(posterior []weighted) (e Estimate, widened bo
 	q := quantiles(posterior, tailProbability, 0.5, 1-tailProbability)
 	e = Estimate{Low: q[0], Value: q[1], High: q[2]}
 	seen := r.observed()
+	finished := len(r.logs) + len(r.rounded)
 	switch {
-	case r.prior == 0 && (r.open == nil || len(r.logs) >= manyRepairs):
-		e.Value = seen.mean * (float64(seen.count) / float64(len(r.logs)))
+	case r.prior == 0 && (r.open == nil || finished >= manyRepairs):
+		e.Value = seen.mean * (float64(seen.count) / float64(finished))
 	case seen.mean > e.High:
 		e.Value = seen.mean
 	}
@@ -225,7 +258,7 @@ type repairSummary struct {
 // (r.prior) counts as one more repair.
 func (r *repairTimes) observed() repairSummary {
 	var times []float64
-	for _, x := range slices.Concat(r.logs, r.open) {
+	for _, x := range slices.Concat(r.logs, r.rounded, r.open) {
 		times = append(times, math.Exp(x))
 	}
 	if r.prior > 0 {

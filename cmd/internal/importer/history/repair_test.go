@@ -62,3 +62,43 @@ func TestShortOutages(t *testing.T) {
 		}
 	}
 }
+
+// fitSeconds fits one incident every 5,000 s with the given cells for the columns seconds and hits.
+func fitSeconds(cells ...string) Component {
+	text := "start,seconds,hits\n"
+	for k, row := range cells {
+		text += fmt.Sprintf("%d,%s\n", 5000*(k+1), row)
+	}
+	h, _ := Read("db.csv", []byte(text), Reading{})
+	f, _ := h.Fit(Options{From: Origin, To: Origin.Add(oneDay)})
+	return f.Components[0]
+}
+
+// Incidents without a length lower the mean and its range, and leave sigma as it is.
+func TestRoundedLengthsHaveNoSpread(t *testing.T) {
+	for _, cells := range [][]string{{"1801,", "3605,", "2400,", "1207,"}, {"60,", "120,"}, {"61,"}} {
+		want := fitSeconds(cells...)
+		for range 2 {
+			cells = append(cells, "0,")
+			got := fitSeconds(cells...)
+			if e := got.Repair; got.Sigma != want.Sigma || e.High >= want.Repair.High || e.Low > e.Value || e.Value > e.High {
+				t.Errorf("%v: got %v and sigma %g, against %v and %g", cells, e, got.Sigma, want.Repair, want.Sigma)
+			}
+		}
+	}
+}
+
+// A tiny time among long ones widens the range no more than 30 s do. Times that are all short keep their spread.
+func TestTinyTimes(t *testing.T) {
+	want := fitSeconds("30,", "1800,", "3600,", "1200,")
+	for _, tiny := range []string{"600,0.1%", "600,0.001%", "1,"} {
+		got := fitSeconds(tiny, "1800,", "3600,", "1200,")
+		if math.Abs(got.Repair.High/want.Repair.High-1) > 1e-9 || got.Repair.Value >= want.Repair.Value {
+			t.Errorf("%s: got %v, against %v", tiny, got.Repair, want.Repair)
+		}
+	}
+	short, long := fitSeconds("2,", "5,", "20,"), fitSeconds("200,", "500,", "2000,")
+	if math.Abs(short.Sigma/long.Sigma-1) > 1e-9 {
+		t.Errorf("sigma is %g for short times, and %g for long ones", short.Sigma, long.Sigma)
+	}
+}
