@@ -39,11 +39,17 @@ var endWords = []string{
 
 func hasEndWord(words []string) bool { return hasAny(words, endWords) }
 
-// isEndWithTime reports whether a name adds only words for a time to a known one, as `end_ts` does.
-func isEndWithTime(name string) bool {
+// beginsWithEndName reports whether a name begins with a known one, apart from words for a time. Later words give a unit
+// or a zone, as in `window_end_ms` or `End (CET)`, whereas earlier words say that something else ends.
+func beginsWithEndName(name string) bool {
 	timeWords := []string{"time", "timestamp", "ts", "date", "datetime", "at", "utc", "unix", "epoch"}
 	rest := lists.Filter(table.Words(name), func(word string) bool { return !slices.Contains(timeWords, word) })
-	return len(rest) == 1 && (rest[0] == "end" || slices.Contains(endNames, rest[0]))
+	for n := range rest {
+		if start := strings.Join(rest[:n+1], " "); start == "end" || slices.Contains(endNames, start) {
+			return true
+		}
+	}
+	return false
 }
 
 // An endColumn is a column that may hold the ends of the rows.
@@ -66,7 +72,7 @@ func endColumnsOf(cells *table.Row) []endColumn {
 			name:        header[i],
 			index:       i,
 			isCalledEnd: isKnown && slices.Contains(table.Words(header[i]), "end"),
-			isDoubtful:  !isKnown && !isEndWithTime(header[i]),
+			isDoubtful:  !isKnown && !beginsWithEndName(header[i]),
 		}
 		if c.isDoubtful {
 			doubtful = append(doubtful, c)
@@ -133,6 +139,9 @@ func (r *seriesReader) numbersAreTimes(c endColumn) bool {
 			continue
 		}
 		start, end := r.number(when), r.number(e.text)
+		if min(start, end) >= maxSeconds { // Unix times, whose units can differ by powers of 1000
+			end /= math.Pow(1000, math.Round(math.Log10(end/start)/3))
+		}
 		first, last = min(first, start), max(last, end)
 		shortest, longest = min(shortest, end-start), max(longest, end-start)
 		sum += end - start

@@ -147,6 +147,17 @@ func TestNumbersAsEnds(t *testing.T) {
 	}
 }
 
+// The times and the ends can be Unix times in different units.
+func TestEndsInOtherUnits(t *testing.T) {
+	for _, zeros := range [][2]string{{"", "000"}, {"000", ""}, {"000", "000"}} {
+		text := fmt.Sprintf("time,stop,total,failed\n1773500400%s,1773500410%s,9,1\n1773500460%[1]s,1773500480%[2]s,9,1\n",
+			zeros[0], zeros[1])
+		if s, problems := ReadSeries("sli.csv", []byte(text), Reading{}); problems != nil || s.Samples[0].End != 10 {
+			t.Errorf("%q gives %+v %v", zeros, s, problems)
+		}
+	}
+}
+
 // countTable returns request counts with a row every 10 seconds from first, and the given columns after the time.
 func countTable(header string, first, rows int, cells func(k, start int) string) []byte {
 	text := []byte("time," + header + "\n")
@@ -185,6 +196,14 @@ func TestDoubtfulEnds(t *testing.T) {
 		{"query_finished", 3, 10, 10, "W150"},
 		{"query_finished", 300, 300, 10, "W150"},
 		{"end_ts", 3, 3, 3, ""},
+		{"period_end_time", 3, 3, 3, ""},
+		{"window_end_utc", 3, 3, 3, ""},
+		{"interval_end_ts", 3, 3, 3, ""},
+		{"bucket_end_ms", 3, 3, 3, ""},
+		{"end_ms", 3, 3, 3, ""},
+		{"End (CET)", 3, 3, 3, ""},
+		{"EndTimeUnixNano", 3, 3, 3, ""},
+		{"query_end_time", 3, 3, 10, "W150"},
 		{"to", 300, 300, 0, "E154"},
 	} {
 		text := countTable(c.name+",total,failed", 0, 5, func(k, start int) string {
@@ -223,6 +242,29 @@ func TestRunningTotals(t *testing.T) {
 			if s, problems := ReadSeries("sli.csv", text, Reading{}); s == nil || len(problems) != want {
 				t.Errorf("%s\ngot %v, want %d warnings", text, problems, want)
 			}
+		}
+	}
+}
+
+// The counters of a quiet service stand still in most rows. Steady counts and a load that rises in steps get no warning.
+func TestQuietRunningTotals(t *testing.T) {
+	for _, c := range []struct {
+		counts   func(k int) (total, failed int)
+		warnings int
+	}{
+		{func(k int) (int, int) { return 1000 + 40*(k/3), 2 + 40*(k/30) }, 1},
+		{func(k int) (int, int) { return 1000 + k/10, 2 }, 1},
+		{func(k int) (int, int) { return 1000, 2 }, 0},
+		{func(k int) (int, int) { return 1000 + k%2, 2 }, 0},
+		{func(k int) (int, int) { return 1000 * (1 + k/30), 2 }, 0},
+		{func(k int) (int, int) { return 1000 * (1 + k/3), 5 * (1 + k/3) }, 0},
+	} {
+		text := countTable("total,failed", 0, 60, func(k, _ int) string {
+			total, failed := c.counts(k)
+			return fmt.Sprint(total, ",", failed)
+		})
+		if s, problems := ReadSeries("sli.csv", text, Reading{}); s == nil || len(problems) != c.warnings {
+			t.Errorf("%s\ngot %v, want %d warnings", text, problems, c.warnings)
 		}
 	}
 }
