@@ -59,7 +59,7 @@ func (t *Table) checkOutages(datesOf func(row int) (start, end time.Time), span 
 			return
 		}
 	}
-	if !t.isSighting() || t.unitID() != nil {
+	if !t.isSighting() {
 		return
 	}
 	// Any column whose values all differ may just number the sightings.

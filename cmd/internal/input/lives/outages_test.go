@@ -27,7 +27,7 @@ func TestRecurringUnits(t *testing.T) {
 		{"id,host name,message", "#,a,text #", time.Hour, "host name"},
 		{"id", "a", time.Hour, "id"},
 		{"serial", "a", time.Hour, "serial"},
-		{"serial,host", "s#,a", time.Hour, ""},
+		{"serial,host", "s#,a", 7 * day, ""},
 		{"model", "a", 59 * day, ""},
 		{"component", "a", time.Hour, "component"},
 		{"Anlage", "a", time.Hour, "Anlage"},
@@ -68,7 +68,7 @@ func TestInstalledUnits(t *testing.T) {
 	}
 }
 
-// TestShortSightings checks that short sightings are suspected of being outages, unless each has a serial number.
+// TestShortSightings checks that short sightings are suspected of being outages, whatever the other columns are.
 func TestShortSightings(t *testing.T) {
 	for _, c := range []struct {
 		header, row string // In a row, # is its month.
@@ -84,7 +84,8 @@ func TestShortSightings(t *testing.T) {
 		{"id,message,first_seen,last_seen,status", "#,timeout #,2025-0#-01 10:00,2025-0#-01 10:14,failed", true},
 		{"id,first_seen,last_seen,status", "#,2025-01-01 0#:00,2025-01-01 0#:20,failed", true},
 		{"id,first_seen,last_seen,status", "#,2025-01-01 0#:00,2025-01-02 0#:40,failed", false},
-		{"serial,notes,first_seen,last_seen,status", "p#,leak #,2025-0#-01 10:00,2025-0#-01 10:14,failed", false},
+		{"serial,notes,first_seen,last_seen,status", "p#,leak #,2025-0#-01 10:00,2025-0#-01 10:14,failed", true},
+		{"serial,first_seen,last_seen,status", "p#,2025-0#-01 10:00,2026-0#-01 10:00,failed", false},
 		{"installed,removed,status", "2025-0#-01 10:00,2025-0#-01 10:14,failed", false},
 	} {
 		text := c.header + "\n"
