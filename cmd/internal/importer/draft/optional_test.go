@@ -35,6 +35,8 @@ func TestOptionalOnAllPlatforms(t *testing.T) {
 		{"web", topology.Service{Name: "out", Host: "smtp.sendgrid.net:587", External: true}, []string{"optional out"}},
 		{"web", topology.Service{Name: "out", Host: "notsendgrid.net", External: true}, []string{"needs out"}},
 		{"web", topology.Service{Name: "smtp", Software: topology.SoftwareOf("smtp", "redis")}, []string{"needs smtp"}},
+		{"web", topology.Service{Name: "unleash", Title: "PostgreSQL"}, []string{"needs unleash"}},
+		{"web", topology.Service{Name: "smtp", Title: "Amazon SQS", External: true}, []string{"needs smtp", "!" + mailQuestion}},
 		{"web", topology.Service{Name: "emailservice"}, []string{"needs emailservice", mailQuestion + "emailservice]"}},
 		{"web", topology.Service{Name: "mail-db"}, []string{"needs mail-db", "!" + mailQuestion}},
 		{"web", topology.Service{Name: "thumbnail"}, []string{"needs thumbnail", "!" + mailQuestion}},
@@ -54,6 +56,21 @@ func TestOptionalOnAllPlatforms(t *testing.T) {
 	measured.Monitored = true
 	measured.Services[0].Calls[0].Hits = 1
 	checkModel(t, draft.New(measured), nil, []string{"needs out"})
+}
+
+// TestProductsAreNotOptional checks that only a name for the team's own code makes a dependency from Terraform optional.
+func TestProductsAreNotOptional(t *testing.T) {
+	for _, name := range []string{"unleash", "feature-flags", "smtp"} {
+		for i, check := range []string{name + " optional", "!" + name + " optional", "!" + name + " optional"} {
+			cloud := shopCloud(nil) // a workload, a database and a queue
+			callee := cloud.Parts[i]
+			callee.Name = name
+			callee.Calls = nil
+			cloud.Parts[0].Calls = append(cloud.Parts[0].Calls, topology.Call{To: name})
+			cloud.Parts = append(cloud.Parts, callee)
+			checkModel(t, draft.NewCloud(cloud), nil, []string{check})
+		}
+	}
 }
 
 // TestOptionalIsCorrected updates drafts in which only the name of the callee decided, as in releases up to 1.9.

@@ -27,17 +27,22 @@ func isMailHost(address string) bool {
 	return slices.ContainsFunc(mailDomains, func(domain string) bool { return strings.HasSuffix(host, "."+domain) })
 }
 
-// software returns what s runs, judged by its host, its image or else its name.
+// software returns what s runs, judged by its host, its image or else its name. A name does not make a known product
+// optional, such as a database that is named after the feature flags that it holds.
 func (s *Service) software() Software {
 	if s.Title == amazonSES || isMailHost(cmp.Or(s.Host, s.Name)) {
 		return mailRelay
 	}
-	return cmp.Or(s.Software, SoftwareOf(s.Name, ""))
+	software := cmp.Or(s.Software, SoftwareOf(s.Name, ""))
+	if software.Optional && s.Title != software.Title {
+		return Software{Title: s.Title}
+	}
+	return software
 }
 
 // AsService returns what WorksWithout and MaySendMail need to know about p.
 func (p *Part) AsService() *Service {
-	return &Service{Name: p.Name, Title: p.Title, Software: Software{Proxy: p.Kind == Router}}
+	return &Service{Name: p.Name, Title: p.Title, Software: Software{Store: p.Kind == Store, Proxy: p.Kind == Router}}
 }
 
 // WorksWithout reports whether s usually serves its requests while callee is down. A proxy does not work without a mail
