@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -36,6 +37,9 @@ func releasedDrafts(t *testing.T, name string) map[string]string {
 	return drafts
 }
 
+// bookkeeping matches a line of a record or of advice, which only a second "#" can continue.
+var bookkeeping = regexp.MustCompile(`^# (  |\[import-record|\[advice|nines import --update|Imported from)`)
+
 // wantCommentsKept writes comments above and after each line of a model, and checks that they outlast an update. An
 // update spares a declaration with comments, so only a few lines get one at a time.
 func wantCommentsKept(t *testing.T, path, text string, update func([]byte) []byte) {
@@ -46,14 +50,23 @@ func wantCommentsKept(t *testing.T, path, text string, update func([]byte) []byt
 	lines := strings.Split(text, "\n")
 	distance := modeltest.Sample(9, len(lines))
 	for _, form := range []struct {
-		words   string
-		isAbove bool
-	}{{words: "ask Kim-%03d", isAbove: true}, {words: "ask Kim-%03d"}, {words: "pinned to the zone north-%03d"}} {
+		words     string
+		isAbove   bool
+		separator string // continues a comment that the user may reword, in place of a new one
+	}{
+		{words: "ask Kim-%03d", isAbove: true},
+		{words: "ask Kim-%03d"},
+		{words: "pinned to the zone north-%03d"},
+		{words: "Kim-%03d accepted this.", separator: " "},
+		{words: "ask Kim-%03d", separator: "; "},
+	} {
 		for first := range distance {
 			edited := slices.Clone(lines)
 			for i := first; i < len(lines); i += distance {
 				if comment := "# " + fmt.Sprintf(form.words, i); form.isAbove {
 					edited[i] = comment + "\n" + lines[i]
+				} else if form.separator != "" && strings.Contains(lines[i], "#") && !bookkeeping.MatchString(lines[i]) {
+					edited[i] += form.separator + fmt.Sprintf(form.words, i)
 				} else {
 					edited[i] += "  " + comment
 				}
@@ -90,6 +103,53 @@ func TestReleasedDraftsKeepComments(t *testing.T) {
 	}}
 	for path, text := range releasedDrafts(t, "cloud.nines") {
 		wantCommentsKept(t, path, text, func(text []byte) []byte { return mustUpdateCloud(t, text, cloud) })
+	}
+}
+
+// TestChangedDraftsKeepComments covers the declarations, notes and suppressions that an update replaces.
+func TestChangedDraftsKeepComments(t *testing.T) {
+	cloud := func(zones int) *topology.Cloud {
+		return shopCloud(func(web, db *topology.Part, c *topology.Cloud) {
+			web.Zones = zones
+			web.Public = zones > 1
+			web.Detect *= float64(zones)
+			db.Instances = min(zones, 2)
+			c.Parts = append(c.Parts, topology.Part{Name: "nodes", Kind: topology.ClusterNodes, Instances: 3, Zones: zones})
+		})
+	}
+	for _, zones := range [][2]int{{3, 1}, {1, 3}} {
+		wantCommentsKept(t, "Terraform", string(draft.NewCloud(cloud(zones[0]))), func(text []byte) []byte {
+			return mustUpdateCloud(t, text, cloud(zones[1]))
+		})
+	}
+	before := inCluster(topology.Service{Name: "web", Instances: 2, Zone: "a", Entry: "NodePort web"})
+	before.Assume("web", "web is fast", "make it faster.")
+	after := inCluster(topology.Service{Name: "web", Instances: 3, Zone: "a"})
+	wantCommentsKept(t, "Kubernetes", string(draft.New(before)), func(text []byte) []byte {
+		updated, _ := draft.Update(text, after)
+		return updated
+	})
+}
+
+// TestWordsInNotes checks that exactly the user's words remain of a note or a suppression that an update removes.
+func TestWordsInNotes(t *testing.T) {
+	after := inCluster(topology.Service{Name: "web", Instances: 3, Zone: "a"})
+	for _, answer := range []string{
+		"", "edit web.yaml.", "--var a=VALUE --var b=VALUE", `zones = ["1", "2"]`, "multi_az = true", "outlier_detection { errors = 5 }",
+	} {
+		before := inCluster(topology.Service{Name: "web", Instances: 2, Zone: "a", Entry: "NodePort web"})
+		before.Assume("web", "web is fast", answer)
+		text := draft.New(before)
+		unedited := settledUpdate(t, text, after, "!is fast", "!If not", "!Users can call", "!both replicas")
+		for _, start := range []string{`\[assumed\]`, `\[public`, "nines: ignore"} {
+			updated := settledUpdate(t, edit(t, text, "# "+start+".*", "$0 Kim agrees."), after, "# Kim agrees.")
+			if rest := edit(t, updated, " *# Kim agrees.\n", ""); string(rest) != string(unedited) {
+				t.Errorf("got\n%s\nwant Kim's words in\n%s", updated, unedited)
+			}
+		}
+		for _, words := range []string{"is fast", "Users can call", "the whole group"} {
+			settledUpdate(t, editedModel(t, text, words, words+" (Kim)"), after, words+" (Kim)")
+		}
 	}
 }
 
