@@ -136,7 +136,22 @@ func TestProxyOfRoute(t *testing.T) {
 		"spec: {gateways: [door], http: [{route: [{destination: {host: web}}]}]}}\n"
 	both := proxy("a", "traefik") + proxy("b", "kong")
 	owned := strings.Replace(proxy("a", "envoy"), "labels: {", "labels: {gateway.networking.k8s.io/gateway-name: door, ", 1)
+	onNodePort := func(text string) string { return strings.Replace(text, "LoadBalancer", "NodePort", 1) }
+	const ingress = "--- {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: r}, " +
+		"spec: {defaultBackend: {service: {name: web}}}}\n"
+	const selecting = "--- {apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: door, namespace: edge}, " +
+		"spec: {selector: {istio: public}}}\n"
+	public := strings.Replace(proxy("a", "auto"), "labels: {", "labels: {istio: public, ", 1)
+	eastWest := proxy("istio-eastwestgateway", "auto")
 	for text, want := range map[string]string{
+		public + eastWest + selecting + istio:                                                    "a",
+		public + eastWest + selecting + strings.Replace(istio, "[door]", "[mesh, edge/door]", 1): "a",
+		eastWest + selecting + istio:                                                             "",
+
+		onNodePort(proxy("a", "traefik")) + gateway("traefik"): "a",
+		onNodePort(proxy("a", "traefik")) + ingress:            "a",
+		onNodePort(both) + ingress:                             "b",
+
 		both + gateway("traefik"):                      "a",
 		both + gateway("public") + class:               "b",
 		both + gateway("gke-l7-rilb"):                  "",
