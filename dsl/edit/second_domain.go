@@ -46,7 +46,7 @@ func (t *Text) secondDomainEdits(site model.Pos, groups, singles []model.Pos) (e
 		var own []model.Edit
 		if i < len(groups) {
 			own = withTwin.spreadOverTwin(n)
-		} else {
+		} else if domain.Size != nil || !withTwin.needsProvider(n) {
 			own = withTwin.editsOfNode(model.OneMore, n)
 		}
 		if own == nil {
@@ -59,6 +59,23 @@ func (t *Text) secondDomainEdits(site model.Pos, groups, singles []model.Pos) (e
 		}
 	}
 	return edits
+}
+
+// needsProvider reports whether a spare for the single component n would take a second provider. A platform component, such
+// as a load balancer, comes with each failure domain.
+func (t *Text) needsProvider(n syntax.Node) bool {
+	if m, ok := n.(*syntax.Members); ok {
+		n = t.declarationOf(m.Part)
+	}
+	c, ok := n.(*syntax.Component)
+	if !ok {
+		return false
+	}
+	title := ""
+	if c.Title != nil {
+		title = c.Title.Value()
+	}
+	return syntax.Typed(c) == "external" || model.IsHosted(c.Name.Text, title) && !model.IsPlatform(c.Name.Text, title)
 }
 
 // spreadOverTwin returns the edits that put the replicas n into both t.leaves and its twin. If n is one member of a group,
@@ -88,38 +105,39 @@ func (t *Text) spreadOverTwin(n syntax.Node) []model.Edit {
 // of an array takes only one domain. It returns nil unless the array is used once.
 func (t *Text) arrayAsReplicas(c *syntax.Component) []model.Edit {
 	name, _ := t.index().At(c.Pos.Filename, c.Name.Pos.Line, c.Name.Pos.Column)
-	if name == nil || len(name.Places) != 2 || c.Title != nil || c.More != nil {
+	size := syntax.Span{Pos: c.Name.EndPos, EndPos: c.Place.Pos}
+	if name == nil || len(name.Places) != 2 || c.Title != nil || c.More != nil || t.hasComment(size) {
 		return nil
 	}
 	replicas := fmt.Sprintf("%s x %s in %s", c.Name.Text, t.sourceOf(c.Size), t.placesOfPair(c.Place))
 	return []model.Edit{
-		{At: syntax.Span{Pos: c.Name.EndPos, EndPos: c.Place.Pos}.ModelPos(), Text: " in "},
+		{At: size.ModelPos(), Text: " in "},
 		{At: name.Places[1], Text: replicas}, // The first place is the declaration.
 	}
 }
 
-// declareApart moves c, which is a later name in `component a, b in az`, to a declaration of its own in the twin of t.leaves.
+// declareApart moves c, which has one of the names in `component a, b in az`, to a declaration of its own in the twin of
+// t.leaves.
 func (t *Text) declareApart(c *syntax.Component) []model.Edit {
-	i := slices.Index(c.More, c.Name)
-	if i < 0 {
+	top := syntax.OfType[*syntax.Component](t.main.Statements)
+	i := slices.IndexFunc(top, func(all *syntax.Component) bool { return all.Span == c.Span })
+	if i < 0 || t.hasComment(syntax.Span{Pos: c.Pos, EndPos: c.Place.Pos}) {
 		return nil
 	}
-	previous := t.declaredFirst(c)
-	if i > 0 {
-		previous = c.More[i-1]
+	names := append([]*syntax.Name{top[i].Name}, c.More...)
+	name := syntax.Span{Pos: c.Name.Pos, EndPos: names[1].Pos} // with a comma
+	if k := slices.Index(names, c.Name); k > 0 {
+		name = syntax.Span{Pos: names[k-1].EndPos, EndPos: c.Name.EndPos}
 	}
 	own := "component " + c.Name.Text + " in " + t.twinName(t.leaves) + t.bodyOf(c)
-	return append(t.insertLineAbove(c.Pos, own), remove(syntax.Span{Pos: previous.EndPos, EndPos: c.Name.EndPos})...)
+	return append(t.insertLineAbove(c.Pos, own), remove(name)...)
 }
 
-// declaredFirst returns the first name in the top-level declaration of c, or else the name of c.
-func (t *Text) declaredFirst(c *syntax.Component) *syntax.Name {
-	for _, other := range syntax.OfType[*syntax.Component](t.main.Statements) {
-		if other.Span == c.Span {
-			return other.Name
-		}
-	}
-	return c.Name
+// hasComment reports whether a span of the main file has a comment, which an edit of that span would lose.
+func (t *Text) hasComment(at syntax.Span) bool {
+	return slices.ContainsFunc(t.main.Comments, func(c *syntax.Comment) bool {
+		return at.Pos.Offset <= c.Pos.Offset && c.Pos.Offset < at.EndPos.Offset
+	})
 }
 
 // serviceToLeave returns the service that runs m, if it is declared to be in t.leaves. Otherwise it returns nil.

@@ -57,6 +57,10 @@ func TestSecondDomain(t *testing.T) {
 		design: oneZone + "service shop { runs web in az  needs db }\nservice admin like shop",
 		want:   "add spares for db, shop and admin in a second zone",
 	}, {
+		design: oneZone + "component a, b in az { fails every 1y repair 1h }\nservice shop { needs any of (b, a) }",
+		want:   "spread a over a second zone",
+		lines:  []string{"component b in az {", "component a in other-az {"},
+	}, {
 		design: strings.NewReplacer("domain az", "domain zone[3]", "in az", "in zone[1]").Replace(oneZone +
 			"service shop { runs web x 3 in az  needs db }"),
 		want:  "spread shop over every zone, with a spare for db",
@@ -79,11 +83,19 @@ func TestSecondDomain(t *testing.T) {
 	}
 }
 
-// A majority of three goes down with one of two zones, so a second zone is no fix.
-func TestSecondDomainMustBeSurvived(t *testing.T) {
-	found := planOf(t, oneZone+"quorum etcd { web x 3 in az }\nservice shop { needs db, etcd }\nslo shop 99.995%", Options{Scope: Reachable})
-	if got := actionsOf(found.Whole.Changes); found.Status == model.Pass || strings.Contains(got, "second zone") {
-		t.Errorf("got %q with the status %s", got, found.Status)
+func TestNoSecondDomain(t *testing.T) {
+	array := strings.Replace(oneZone, "web {", "web[2] in az {", 1)
+	for why, design := range map[string]string{
+		"a majority of three goes down with one of two zones": oneZone + "quorum etcd { web x 3 in az }\nservice shop { needs db, etcd }",
+		"the spare would take a second provider":              oneZone + "external pay in az { availability 99.9% }\nservice shop { needs db, pay }",
+		"each service would get its own array":                array + "service shop { needs any of web, db }\nservice admin like shop",
+		"a comment would be lost": oneZone + "component a, # first\n b in az { fails every 1y repair 1h }\n" +
+			"service shop { needs any of (a, b), db }",
+	} {
+		found := planOf(t, design+"\nslo shop 99.995%", Options{Scope: Reachable})
+		if got := actionsOf(found.Whole.Changes); found.Status == model.Pass || strings.Contains(got, "second zone") {
+			t.Errorf("%s, but got %q with the status %s", why, got, found.Status)
+		}
 	}
 }
 

@@ -26,7 +26,11 @@ func (p *proposer) secondDomainFixes(t model.Target, parts []int) (fixes []model
 		loss := newDomainLoss(p.sys, site)
 		groups, singles := loss.culprits(t.Node)
 		isArray := len(arrayAround(p.sys, site)) > 1
-		isPlain := len(singles) == 0 && !loss.stopsService || len(singles) == 1 && groups == nil && isArray
+		isStuck := func(part int) bool { // for siteFixes
+			return !isArray && p.text.Edits(model.AddSite, []model.Pos{domain.Pos, p.sys.Parts[part].Pos}) == nil
+		}
+		isPlain := len(singles) == 0 && !loss.stopsService && !slices.ContainsFunc(groups, isStuck) ||
+			len(singles) == 1 && groups == nil && isArray
 		isElsewhere := func(part int) bool { return !canLeave(p.sys, part, site) }
 		if isPlain || len(singles) > maxSpares || slices.ContainsFunc(slices.Concat(groups, singles), isElsewhere) {
 			continue
@@ -75,6 +79,10 @@ func (p *proposer) secondDomainFix(t model.Target, site int, groups, singles []i
 	if target < 0 || same < 0 || newDomainLoss(changed, same).stops(changed.Targets[target].Node) {
 		return fix, false
 	}
+	whole := p.text.Load(nil)
+	if countComponents(changed) > countComponents(whole)+len(componentsAt(whole, places(singles))) { // It adds more than it says.
+		return fix, false
+	}
 	fix.Takeover = addedFailoverTime(p.sys, changed)
 	if others := otherUsedDomains(p.sys, changed, site); len(others) > 1 {
 		fix.Where = model.Array(others[0])
@@ -90,6 +98,15 @@ func (p *proposer) secondDomainFix(t model.Target, site int, groups, singles []i
 	fix.Subject.Name = nameOfAll(fix.Subjects, false /* areServices */)
 	fix.Subject.Title = ""
 	return fix, true
+}
+
+func countComponents(sys *model.System) (count int) {
+	for i := range sys.Parts {
+		if sys.Parts[i].Kind == model.Component {
+			count++
+		}
+	}
+	return count
 }
 
 // otherUsedDomains returns the names of the failure domains of sys, apart from site, that hold more components in changed.
