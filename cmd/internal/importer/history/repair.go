@@ -22,7 +22,8 @@ import (
 // A repair that has not ended is a censored observation. It weights the posterior with the probability of
 // lasting at least that long.
 //
-// A repair that the table rounds to nothing has no measured logarithm. It counts in the mean, but not in mu or s².
+// A repair that the table rounds to nothing has no measured logarithm. It counts in the mean, but not in mu or s²,
+// unless most repairs are rounded.
 type repairTimes struct {
 	prior   float64   // the mean repair time in seconds if it is known in advance, or 0
 	unseen  float64   // see Fit.unseen
@@ -83,14 +84,15 @@ func (r *repairTimes) addTime(o outage, seconds, unseen float64) {
 	}
 }
 
-// fallBackOnGuess takes the rounded times as observations, or else the guessed time, if nothing else is known about the
-// mean.
+// fallBackOnGuess takes the rounded times as observations if they are the majority, and the guessed time if nothing else is
+// known about the mean.
 func (r *repairTimes) fallBackOnGuess() {
 	switch {
-	case r.logs != nil || r.prior > 0:
-	case r.rounded != nil:
-		r.logs, r.rounded = r.rounded, nil
-	case r.guess > 0:
+	case r.prior > 0:
+	case len(r.rounded) > len(r.logs):
+		r.logs = append(r.logs, r.rounded...)
+		r.rounded = nil
+	case r.logs == nil && r.guess > 0:
 		r.logs = []float64{math.Log(r.guess)}
 	}
 }

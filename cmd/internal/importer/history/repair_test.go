@@ -76,7 +76,7 @@ func fitSeconds(cells ...string) Component {
 
 // Incidents without a length lower the mean and its range, and leave sigma as it is.
 func TestRoundedLengthsHaveNoSpread(t *testing.T) {
-	for _, cells := range [][]string{{"1801,", "3605,", "2400,", "1207,"}, {"60,", "120,"}, {"61,"}} {
+	for _, cells := range [][]string{{"1801,", "3605,", "2400,", "1207,"}, {"60,", "120,"}} {
 		want := fitSeconds(cells...)
 		for range 2 {
 			cells = append(cells, "0,")
@@ -85,6 +85,13 @@ func TestRoundedLengthsHaveNoSpread(t *testing.T) {
 				t.Errorf("%v: got %v and sigma %g, against %v and %g", cells, e, got.Sigma, want.Repair, want.Sigma)
 			}
 		}
+	}
+}
+
+// If most incidents have no length, the one that has does not set the range alone.
+func TestMostLengthsRounded(t *testing.T) {
+	if e := fitSeconds("61,", "0,", "0,", "0,", "0,").Repair; e.High > 10*e.Value {
+		t.Errorf("got %v", e)
 	}
 }
 

@@ -65,7 +65,8 @@ func TestDataOnNode(t *testing.T) {
 		{"Deployment", "postgres", "hostPath: {path: /srv/db}", "mountPath: /data", "", "", true},
 		{"Deployment", "web", "hostPath: {path: /usr/local/uploads}", "mountPath: /data", "", "", true},
 		{"Deployment", "web", "hostPath: {path: /usr/share/wiki/data}", "mountPath: /data", "", "", true},
-		{"Deployment", "web", "hostPath: {path: /var/cache/nginx}", "mountPath: /cache", "", "", false},
+		{"Deployment", "web", "hostPath: {path: /var/cache/nginx}", "mountPath: /var/cache/nginx", "", "", false},
+		{"Deployment", "web", "hostPath: {path: /tmp/db}", "mountPath: /var/lib/db", "", "", true},
 		{"Deployment", "postgres", "hostPath: {path: /tmp/db}", "mountPath: /data", "", "", true},
 		{"Deployment", "kafka", "hostPath: {path: /srv/logs}", "mountPath: /logs", "", "", true},
 		{"DaemonSet", "minio", "hostPath: {path: /srv}", "mountPath: /data", "", "", true},
@@ -149,7 +150,7 @@ func TestProxyOfRoute(t *testing.T) {
 		eastWest + selecting + istio:                                                             "",
 
 		onNodePort(proxy("a", "traefik")) + gateway("traefik"): "a",
-		onNodePort(proxy("a", "traefik")) + ingress:            "a",
+		onNodePort(proxy("a", "traefik")) + ingress:            "",
 		onNodePort(both) + ingress:                             "b",
 
 		both + gateway("traefik"):                      "a",

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/importer/topology"
 	"nines/model"
 )
 
@@ -37,8 +38,12 @@ func TestSettingsRespectData(t *testing.T) {
 		"pinned":          {web("", "nodeSelector: {topology.kubernetes.io/zone: a},", ""), model.Unpin},
 		"pinned disk":     {web("", claim+"nodeSelector: {topology.kubernetes.io/zone: a},", mount), ""},
 	} {
+		top, _ := Decode(topology.File{Name: "app.yaml", Data: []byte(c.manifests)})
 		var got model.Change
-		for _, setting := range decodeManifests(t, c.manifests).Find("web").Remedies {
+		for _, setting := range top.Find("web").Remedies {
+			if setting.File != "app.yaml" {
+				t.Errorf("%s: %s is in the file %q", name, setting.Text, setting.File)
+			}
 			if setting.Change != model.AddCheck {
 				got += setting.Change
 			}

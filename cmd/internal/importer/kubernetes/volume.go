@@ -91,8 +91,13 @@ func (d *decoder) isForOneNode(claim *yaml.Node) bool {
 var systemFolders = strings.Fields(`/bin /boot /dev /etc /lib /proc /run /sys /usr/bin /usr/lib /usr/local/bin /usr/src
 	/usr/share/ca-certificates /usr/share/zoneinfo /var/lib/containerd /var/lib/docker /var/lib/kubelet /var/log /var/run`)
 
-// scratchFolders are the folders of a node whose files an application can lose, unless it is a store.
+// scratchFolders are the folders of a container whose files an application can lose, unless it is a store.
 var scratchFolders = strings.Fields("/tmp /var/cache /var/crash /var/tmp")
+
+// isInAny reports whether a folder is one of some others, or inside one.
+func isInAny(folder string, others []string) bool {
+	return slices.ContainsFunc(others, func(other string) bool { return strings.HasPrefix(folder+"/", other+"/") })
+}
 
 // hasDataOnNode reports whether a container of w can write data to a folder of its node through a hostPath volume.
 func (w *workload) hasDataOnNode() bool {
@@ -103,16 +108,16 @@ func (w *workload) hasDataOnNode() bool {
 	isWritten := map[string]bool{} // by the name of the volume
 	for _, c := range w.podSpec.Get("containers").Items() {
 		for _, mount := range c.Get("volumeMounts").Items() {
-			if mount.Get("readOnly").Text() != "true" && !isForLogs(mount.Get("mountPath").Text()) {
+			folder := mount.Get("mountPath").Text()
+			isScratch := !w.software.Store && isInAny(folder, scratchFolders)
+			if mount.Get("readOnly").Text() != "true" && !isForLogs(folder) && !isScratch {
 				isWritten[mount.Get("name").Text()] = true
 			}
 		}
 	}
 	return slices.ContainsFunc(w.podSpec.Get("volumes").Items(), func(volume *yaml.Node) bool {
 		folder := path.Clean(volume.Get("hostPath", "path").Text())
-		isInside := func(system string) bool { return strings.HasPrefix(folder+"/", system+"/") }
-		isSystem := folder == "/" || slices.ContainsFunc(systemFolders, isInside) ||
-			!w.software.Store && slices.ContainsFunc(scratchFolders, isInside)
+		isSystem := folder == "/" || isInAny(folder, systemFolders)
 		isDevice := slices.Contains([]string{"Socket", "CharDevice"}, volume.Get("hostPath", "type").Text())
 		return volume.Get("hostPath") != nil && isWritten[volume.Get("name").Text()] && !isSystem && !isDevice && !isForLogs(folder)
 	})

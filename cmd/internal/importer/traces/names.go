@@ -40,10 +40,11 @@ func hostOf(address string) string {
 // foldHost returns the form that all spellings of a host share.
 func foldHost(host string) string { return strings.ToLower(strings.TrimSuffix(host, ".")) }
 
-// hasPublicDomain reports whether a host is under one of the commonest top-level domains. Many others, such as "dev",
-// "shop" or "qa", are also names of namespaces.
+// hasPublicDomain reports whether a host ends like most public ones, in two or three letters. The names of namespaces and
+// private domains, such as "default" or "internal", are mostly longer.
 func hasPublicDomain(host string) bool {
-	return slices.Contains([]string{".com", ".net", ".org", ".io"}, path.Ext(foldHost(host)))
+	ending := path.Ext(foldHost(host))
+	return (len(ending) == len(".io") || len(ending) == len(".com")) && !isIPOrLocalhost(host) && !hasClusterDomain(host)
 }
 
 // hasClusterDomain reports whether a host is the full name of a Kubernetes Service or of one of its pods.
@@ -62,11 +63,17 @@ func hostInURL(text string) string {
 // mayBeCredential reports whether the host of u may be a piece of a credential that has an unescaped "/", "?" or "#", as
 // in "https://to/ken@example.com". A dot proves nothing, because tokens and user names have dots too.
 func mayBeCredential(u *url.URL) bool {
-	if u.Host == "" || !strings.Contains(u.EscapedPath()+u.RawQuery+u.EscapedFragment(), "@") {
+	rest := u.EscapedPath() + u.EscapedFragment()
+	if u.Path == "" || u.User != nil { // After a path, a query often has an email address.
+		rest += u.RawQuery
+	}
+	if u.Host == "" || !strings.Contains(rest, "@") {
 		return false
 	}
 	host := u.Hostname()
-	return u.User != nil || !hasPublicDomain(host) && !hasClusterDomain(host)
+	startsSegment := strings.Count(rest, "@") == strings.Count(rest, "/@") // as in "/@scope/package"
+	isUsual := slices.Contains([]string{".com", ".net", ".org", ".io"}, path.Ext(foldHost(host))) || hasClusterDomain(host)
+	return u.User != nil || !isUsual && !(startsSegment && hasPublicDomain(host))
 }
 
 // isIPOrLocalhost reports whether an address is an IP address or localhost, which does not show what runs there.

@@ -37,7 +37,7 @@ func (s *spanStore) findWebhooks(r *decoder, answered map[uint64]bool, calleeOf 
 	}
 	isInSmallSample := func(x *spanRecord) bool {
 		from := s.requestOf(x).seenBy(s.profiles[x.service]).origin
-		return r.requests[s.names[x.service]].fewest(from, nil) < minRequests
+		return r.requests[s.names[x.service]].fewest(from, nil) < fewestWebhooks
 	}
 	services := r.tracedServices()
 	hosts := map[string][]string{}
@@ -58,7 +58,7 @@ func (s *spanStore) findWebhooks(r *decoder, answered map[uint64]bool, calleeOf 
 // isUnknownHost reports whether a peer has a public domain, and is no store or managed service.
 func isUnknownHost(peer string) bool {
 	host := hostOf(peer)
-	return hasPublicDomain(host) && !hasClusterDomain(host) && topology.Address{Host: host}.Software() == ""
+	return hasPublicDomain(host) && topology.Address{Host: host}.Software() == ""
 }
 
 // addWebhooks lists the hosts as not modeled, and asks about them once. caller is the long name of their client.

@@ -37,6 +37,9 @@ func TestURLs(t *testing.T) {
 		{url: "https://secret@secret.com:1/secret@pay.example.com", want: shop, notes: 1},
 		{url: "https://pay.example.com/users/secret@secret.com", want: shop + "pay.example.com (pay.example.com)"},
 		{url: "http://pay/users/secret%40secret.com", want: shop + "pay (pay)"},
+		{url: "http://pay:8080/find?mail=secret@secret.com", want: shop + "pay (pay)"},
+		{url: "https://pay.example.dev/@secret/x", want: shop + "pay.example.dev (pay.example.dev)"},
+		{url: "https://secret/@pay.example.com", want: shop, notes: 1},
 		{url: "/users/secret@secret.com", want: shop},
 	} {
 		for _, attribute := range []string{"url.full", "http.url"} {
@@ -71,9 +74,9 @@ func TestWebhooks(t *testing.T) {
 		urls = append(urls, "//cart", "//stock.shop.svc", "//files.s3.amazonaws.com")
 		const others = 4
 		for i := range c.hosts {
-			urls = append(urls, fmt.Sprintf("https://hooks%d.example.com/in", i))
+			urls = append(urls, fmt.Sprintf("https://hooks%d.example.%s/in", i, []string{"com", "de", "app"}[i%3]))
 		}
-		top, _ := Decode(file(withURLs("url.full", urls, requestsTo("shop", "server", minRequests-1))))
+		top, _ := Decode(file(withURLs("url.full", urls, requestsTo("shop", "server", fewestWebhooks-1))))
 		calls := len(top.Find("shop").Calls) - others
 		if calls != c.calls || len(top.Ignored) != c.ignored || len(top.Questions) != c.questions {
 			t.Errorf("%d hosts: got %d calls, %d ignored items and %v", c.hosts, calls, len(top.Ignored), top.Questions)
@@ -86,11 +89,10 @@ func TestNoWebhooks(t *testing.T) {
 	many := requestsTo("shop", "server", minRequests)
 	for _, c := range []struct{ domain, others string }{
 		{"default", many},
-		{"dev", many},
 		{"corp.internal", many},
 		{"shop.svc.example.com", many},
 		{"example.com", requestsTo("shop", "server", 0)},
-		{"example.com", requestsTo("shop", "server", minRequests-2)},
+		{"example.com", requestsTo("shop", "server", fewestWebhooks-2)},
 		{"example.com", requestsTo("shop", "consumer", minRequests)},
 	} {
 		var hosts []string
