@@ -125,6 +125,18 @@ func (a *Analyzer) availabilityClauses() map[string]*syntax.Availability {
 			add(s.Clauses, s.Name)
 		}
 	}
+	// The index has only the first name of a file that is used several times.
+	byPos := map[model.Pos]*syntax.Availability{}
+	for _, p := range a.System.Parts {
+		if clause := found[model.Unindexed(p.Template)]; clause != nil {
+			byPos[p.Pos] = clause
+		}
+	}
+	for _, p := range a.System.Parts {
+		if clause := byPos[p.Pos]; clause != nil {
+			found[model.Unindexed(p.Template)] = clause
+		}
+	}
 	return found
 }
 
@@ -137,12 +149,28 @@ func (c contender) isUnevenBeside(rival contender) bool {
 }
 
 // unshared names the stated availabilities of c, the costliest first. It leaves out those that cost rival about as much,
-// such as that of a CDN in front of both designs.
+// such as that of a CDN in front of both designs. Each availability of rival offsets at most one, and its namesake first.
 func (c contender) unshared(rival contender) []string {
 	const alike = 1.5 // the ratio of the downtimes; chosen, not derived
-	names := lists.Filter(slices.Sorted(maps.Keys(c.stated)), func(name string) bool {
-		return max(c.stated[name], rival.stated[name]) > alike*min(c.stated[name], rival.stated[name])
-	})
+	ratio := func(name, other string) float64 {
+		return max(c.stated[name], rival.stated[other]) / min(c.stated[name], rival.stated[other])
+	}
+	hasNamesake := func(name string) bool { return ratio(name, name) <= alike }
+	others := slices.DeleteFunc(rival.costliestFirst(), hasNamesake)
+	var names []string
+	for _, name := range slices.DeleteFunc(c.costliestFirst(), hasNamesake) {
+		if i := slices.IndexFunc(others, func(other string) bool { return ratio(name, other) <= alike }); i >= 0 {
+			others = slices.Delete(others, i, i+1)
+		} else {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// costliestFirst names all stated availabilities of c.
+func (c contender) costliestFirst() []string {
+	names := slices.Sorted(maps.Keys(c.stated))
 	slices.SortStableFunc(names, func(x, y string) int { return cmp.Compare(c.stated[y], c.stated[x]) })
 	return names
 }
@@ -182,6 +210,7 @@ func (c contender) breakEvenSentence(ctx context.Context, rival contender) strin
 // returns false if the solver has no quick answer with a known error.
 func (c contender) downtimeWith(ctx context.Context, clause *syntax.Availability) func(float64) (model.Value, bool) {
 	text := c.Editable(ctx)
+	text.Load(nil) // reads the used files, which may have the clause
 	at := syntax.Span{Pos: clause.Pos, EndPos: clause.Value.Extent().EndPos}.ModelPos()
 	engines := c.engines().For(answer.MissionComparison)
 	q := Question{Targets: []string{c.result.Target.Name}, Measures: []model.Measure{model.Downtime}, LongRun: true}

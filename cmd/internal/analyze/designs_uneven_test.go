@@ -8,9 +8,13 @@ import (
 )
 
 // unevenText returns the note on a comparison of the service shop in some models, or "". The files are a.nines, b.nines and so on.
+// They can use lib.nines, which has a db with an SLA.
 func unevenText(t *testing.T, texts ...string) string {
 	t.Helper()
 	t.Chdir(t.TempDir())
+	if err := os.WriteFile("lib.nines", []byte("component db { availability 99.9% repair 1h }"), 0o666); err != nil {
+		t.Fatal(err)
+	}
 	var designs []Design
 	for i, text := range texts {
 		file := fmt.Sprintf("%c.nines", 'a'+i)
@@ -74,6 +78,28 @@ func TestUnevenNotes(t *testing.T) {
 		},
 		"behind a shared SLA": {
 			[]string{"component db { fails every 9999h repair 1h }" + withCDN, "component db { availability 99.9% }" + withCDN}, above,
+		},
+		"behind a renamed SLA": {
+			[]string{
+				"component db { fails every 9999h repair 1h }" + strings.ReplaceAll(withCDN, "cdn", "edge"),
+				"component db { availability 99.9% }" + withCDN,
+			},
+			above,
+		},
+		"two SLAs like the shared one": {
+			[]string{"component db { fails every 9999h repair 1h }" + withCDN, "component db { availability 99.95% }" + withCDN}, above,
+		},
+		"only a renamed SLA": {
+			[]string{
+				"component db { fails every 9999h repair 1h }" + strings.ReplaceAll(withCDN, "cdn", "edge"),
+				"component db { fails every 99h repair 1h }" + withCDN,
+			},
+			"",
+		},
+		"used file": {[]string{selfRun, `use "lib.nines" as l  service shop { needs l.db }`}, "of l.db were above about 99.99 %."},
+		"file used twice": {
+			[]string{selfRun, `use "lib.nines" as x  use "lib.nines" as y[1]  service shop { needs x.db, y[1].db }`},
+			"of x.db and y.db were above about 99.995 %.",
 		},
 		"three designs": {
 			[]string{selfRun, managed, "component db { fails every 99999h repair 1h }" + shop},
