@@ -40,7 +40,7 @@ func (t *trial) testReview() error {
 	if out, err := report.CombinedOutput(); err != nil {
 		return fmt.Errorf("report: %w\n%s", err, out)
 	}
-	errs := []error{t.checkPictures(filepath.Join(t.dir, "review.html"))}
+	errs := []error{t.checkPictures(filepath.Join(t.dir, "review.html")), t.testLongFileNames(nines)}
 	for _, s := range []screen{laptop, phone} {
 		for _, colors := range []string{"light", "dark"} {
 			if err := t.testReviewOn(s, colors); err != nil {
