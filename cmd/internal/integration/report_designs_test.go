@@ -31,6 +31,10 @@ func writeDesigns(t *testing.T) {
 		"mission.nines": "mission 90d\ncomponent db { fails every 3y }\nservice shop { needs db }\nrequire shop.reliability >= 90%",
 		"risky.nines":   "param fix = 30m (10m to 3h)\ncomponent db { fails every 999h repair fix }\nservice shop { needs db }\nslo shop 99.92%",
 		"parts.nines":   db,
+		"mttf.nines":    db + "service shop { needs db }\nslo shop 99%\nrequire shop.mttf >= 1y",
+		"jobs.nines":    db + "service shop { needs any of db x 2 }\nservice jobs { fails every 9h repair 1h }\nslo shop 99.92%\nslo jobs 99.92%",
+		"typo.nines":    db + "service shop { needs any of db x 2 }\nslo shop 99.92%\nrequire shop.mtff >= 1y",
+		"capped.nines":  db + "service shop { needs db }\nrequire shop.cost <= 150/mo",
 	} {
 		if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
 			t.Fatal(err)
@@ -52,6 +56,10 @@ func TestReviewConclusion(t *testing.T) {
 		{"unset.nines renamed.nines --to 99.99%", "Every design misses the target of 99.99 %."},
 		{"unset.nines inner.nines --system edge", "inner.nines misses the SLO of 99 %."},
 		{"pair.nines risky.nines", "pair.nines meets the SLO of 99.92 %, while risky.nines is at risk of missing it."},
+		{"pair.nines mttf.nines", "pair.nines meets its own requirements, while mttf.nines misses its own requirements."},
+		{"pair.nines jobs.nines", "pair.nines meets its own requirements, while jobs.nines misses its own requirements."},
+		{"pair.nines typo.nines", "pair.nines meets its own requirements, while typo.nines may miss its own requirements. In typo.nines, 1 requirement was not checked"},
+		{"single.nines managed.nines --to 99.9999%", "Every design misses the target of 99.9999 %."},
 		{"mission.nines mission.nines", "Every design meets “shop.reliability >= 90%”."},
 	}) {
 		if screen := firstScreen(page(t, strings.Fields(c.args)...)); !strings.Contains(screen, " "+c.want) {
@@ -113,11 +121,25 @@ func TestReportHasPlanOfImprove(t *testing.T) {
 			}
 		}
 	}
-	if text := page(t, "mission.nines", "--to", "99%"); !strings.Contains(text, "There is no plan to reach the target: shop is never repaired") {
-		t.Error("the report does not say why it has no plan")
+	const lowerRates = "Only a plan with lower failure rates was found"
+	capped := page(t, "capped.nines", "--to", "99.99%")
+	if !strings.Contains(firstScreen(capped), lowerRates) || !strings.Contains(sectionOf(capped, "plan"), lowerRates) {
+		t.Errorf("the conclusion and the plan must both say %q: %s", lowerRates, withoutMarkup(capped))
 	}
 	if code, _, stderr := run("report", "parts.nines", "--to", "99%"); code != 2 || !strings.Contains(stderr, "needs a service") {
 		t.Errorf("a model without a service gives the exit code %d:\n%s", code, stderr)
+	}
+}
+
+// TestTargetNeedsRepair checks that report, like improve, refuses a target for a service without a long-run availability.
+func TestTargetNeedsRepair(t *testing.T) {
+	writeDesigns(t)
+	want, _, _ := run("improve", "mission.nines", "--to", "99%")
+	for _, files := range []string{"mission.nines", "managed.nines mission.nines"} {
+		code, _, stderr := run(strings.Fields("report --to 99% " + files)...)
+		if code != want || !strings.Contains(stderr, "shop in mission.nines has no long-run availability") {
+			t.Errorf("%s: got the exit code %d, want %d:\n%s", files, code, want, stderr)
+		}
 	}
 }
 
@@ -159,9 +181,12 @@ func TestReviewChart(t *testing.T) {
 	own := reportModel(t, `component db "Own database" { fails every 999h repair 1h }`+shop)
 	bought := reportModel(t, `component db "Managed database" { availability 99.95% repair 1h }`+shop)
 	_, chart, _ := strings.Cut(firstScreen(page(t, own, bought, "--to", "99.92%")), "downtime of 2 options")
-	for _, want := range []string{"Own database 8.76 h", "Managed database 4.38 h", "misses 99.92 %", "meets 99.92 %"} {
+	for _, want := range []string{"Own database 8.76 h", "Managed database 4.38 h", "misses 99.92 %", "meets 99.92 %", "meets the target", "99.92 % target allows"} {
 		if !strings.Contains(chart, want) {
 			t.Errorf("%q is not in %q", want, chart)
 		}
+	}
+	if strings.Contains(chart, "SLO") {
+		t.Errorf("the chart calls the target an SLO: %q", chart)
 	}
 }

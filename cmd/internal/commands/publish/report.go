@@ -39,8 +39,8 @@ to do next. The details follow: requirements, causes of downtime, a plan to
 reach the SLO, architecture diagrams, all services, risk over time, and inputs.
 
 Several files are compared on one page, with the same service and base as in
-nines eval. It says which designs meet their SLO, or the target of --to, and
-shows the causes, single points of failure, cost and diagram of each.
+nines eval. It says which designs meet their requirements, or the target of
+--to, and shows the causes, single points of failure, cost and diagram of each.
 
 The page needs no network and no JavaScript, so you can email it or print it.
 

@@ -63,7 +63,7 @@ func Comparison(list []Design, selected []string) *chart.Stacks {
 				bar.Heading[0].Text = s.label + ": " + o.design
 			}
 			design := slices.IndexFunc(list, func(d Design) bool { return o.design == d.Name || o.design == d.nameWithLead() })
-			if i == 0 {
+			if i == 0 && !list[design].HasTarget {
 				bar.Heading = append(bar.Heading, changedVerdicts(list[0].Story, list[design].Story, o)...)
 			}
 			if needsOwnNames {
@@ -268,7 +268,7 @@ func (s section) bar(o outcome, causes []model.Cost, tally string) comparedBar {
 		bar.Limit = chart.Mark{Name: o.slo.allowance(), At: budget.Value}
 	case o.design != s.outcomes[0].design && o.slo == s.outcomes[0].slo:
 	case !o.isAboutSLO || o.slo.isPercentage(): // Otherwise the verdict gives the time.
-		bar.Heading = append(bar.Heading, chart.Phrase{Text: "SLO allows " + timeText(budget)})
+		bar.Heading = append(bar.Heading, chart.Phrase{Text: o.slo.noun() + " allows " + timeText(budget)})
 	}
 	return bar
 }

@@ -22,6 +22,8 @@ type objective struct {
 	Allowed float64 // the share of requests that may fail
 	Year    float64 // the seconds of a year in which downtime counts
 	Window  float64 // the seconds for which the model states a downtime; 0 if it states an availability
+
+	IsTarget bool // see Design.HasTarget
 }
 
 // onAverage is the window of an SLO on the long-run average.
@@ -227,16 +229,24 @@ func statedWindow(q *model.Requirement, allowed float64) float64 {
 // level returns what the SLO requires, such as "99.9 %" or "5 h per year".
 func (s objective) level() string {
 	if s.isPercentage() {
-		return quantity.ShortShare(model.ProbOf(s.Allowed).Not())
+		return verdict.RequiredAvailability(s.Allowed)
 	}
 	period := cmp.Or(verdict.WindowName(s.Window), quantity.Window(s.Window))
 	return limitText(s.budget().Value*s.Window/model.Year) + " per " + period
 }
 
+// noun returns "SLO" or "target".
+func (s objective) noun() string {
+	if s.IsTarget {
+		return "target"
+	}
+	return summary.SLOGoal
+}
+
 // name returns a phrase such as "99.9 % SLO" or "SLO of 5 h per year".
 func (s objective) name() string {
 	if s.isPercentage() {
-		return s.level() + " SLO"
+		return s.level() + " " + s.noun()
 	}
 	return "SLO of " + s.level()
 }

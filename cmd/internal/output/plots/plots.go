@@ -29,6 +29,7 @@ type Design struct {
 	System    *model.System
 	FaultTree bool
 	Story     summary.Story // see verdict.WithRisks
+	HasTarget bool          // System and Story have the target of `report --to` in place of the requirements
 
 	// Each kind of chart needs only some of these.
 	Results     []model.Result
@@ -85,7 +86,7 @@ func (d Design) outcomes() []outcome {
 		}
 		name := r.Target.Name
 		own := d.Story.About(name)
-		list = append(list, outcome{
+		o := outcome{
 			system:    d.System,
 			design:    d.Name,
 			target:    r.Target,
@@ -102,7 +103,13 @@ func (d Design) outcomes() []outcome {
 			}),
 			change: d.Changes[name],
 			result: r,
-		})
+		}
+		if d.HasTarget {
+			o.slo.IsTarget = true
+			o.goal = o.slo.noun()
+			o.tally = ""
+		}
+		list = append(list, o)
 	}
 	return list
 }

@@ -108,6 +108,7 @@ func designCharts(ctx context.Context, builders []*designBuilder, services []str
 		v.Results = b.results
 		v.Story = verdict.WithRisks(b.page.Story)
 		if b.page.Target != nil { // The chart marks the target, as the conclusion does.
+			v.HasTarget = true
 			v.Story = b.onTarget
 			v.System = b.onTarget.System
 		}

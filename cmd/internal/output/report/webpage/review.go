@@ -97,21 +97,41 @@ func (r *Review) caveats() []block {
 }
 
 // goals returns the requirements by which the conclusion judges d: the target, or else the SLOs of the compared services,
-// or else their other requirements. limitDowntime is false for the last.
-func (d Design) goals() (_ []report.Requirement, limitDowntime bool) {
+// or else their other requirements. Those of the model also include every requirement that is not safely met. onlySLOs is
+// true if all goals limit the downtime of the compared services.
+func (d Design) goals() (_ []report.Requirement, onlySLOs bool) {
 	if d.Target != nil {
 		return d.Target, true
 	}
-	var all []model.Verdict
+	sys := d.Story.System
+	var own []model.Verdict
 	for _, name := range d.Services {
-		all = append(all, d.Story.About(name).Verdicts...)
+		own = append(own, d.Story.About(name).Verdicts...)
 	}
-	slos := lists.Filter(all, func(v model.Verdict) bool { return judge.IsSLO(d.Story.System, v.Requirement) })
+	if own == nil {
+		return nil, false
+	}
+	slos := lists.Filter(own, func(v model.Verdict) bool { return judge.IsSLO(sys, v.Requirement) })
 	if slos != nil {
-		all = slos
+		own = slos
 	}
-	return report.NewRequirements(all, d.Story.System), slos != nil
+	others := lists.Filter(d.Story.Verdicts, func(v model.Verdict) bool {
+		return !slices.ContainsFunc(own, func(w model.Verdict) bool { return w.Requirement == v.Requirement })
+	})
+	unmet := lists.Filter(report.NewRequirements(others, sys), func(q report.Requirement) bool { return d.statusOf(&q) != model.Pass })
+	return append(report.NewRequirements(own, sys), unmet...), slos != nil && len(unmet) == 0
 }
+
+// statusOf returns the verdict on q, which may be judge.AtRisk.
+func (d Design) statusOf(q *report.Requirement) model.Status {
+	if q.Status == model.Pass && d.Answer.RowOf(q).AtRisk() {
+		return judge.AtRisk
+	}
+	return q.Status
+}
+
+// hasUnchecked reports whether d is judged by its own requirements, and one of them has an error.
+func (d Design) hasUnchecked() bool { return d.Target == nil && d.uncheckedSentence() != "" }
 
 // standings has the verdicts on a design in the order of the conclusion, from the best to the worst.
 var standings = []struct {
@@ -130,9 +150,9 @@ func (d Design) standing() int {
 	worst := -1
 	goals, _ := d.goals()
 	for _, q := range goals {
-		status := q.Status
-		if status == model.Pass && d.Answer.RowOf(&q).AtRisk() {
-			status = judge.AtRisk
+		status := d.statusOf(&q)
+		if status != model.Fail && d.hasUnchecked() {
+			status = model.Undecided
 		}
 		for i, s := range standings {
 			if s.status == status {
@@ -147,12 +167,15 @@ func (d Design) standing() int {
 func (r *Review) sharedGoal() string {
 	var names []string
 	for _, d := range r.Designs {
-		goals, limitDowntime := d.goals()
+		if d.hasUnchecked() {
+			return ""
+		}
+		goals, onlySLOs := d.goals()
 		for _, q := range goals {
 			switch {
 			case d.Target != nil:
 				names = append(names, "the target of "+goalOf(&q))
-			case limitDowntime && q.LimitsAverage():
+			case onlySLOs && q.LimitsAverage():
 				names = append(names, "the "+sloName(&q))
 			default:
 				names = append(names, "“"+q.DisplayText()+"”")
@@ -200,6 +223,9 @@ func (r *Review) conclusion() *conclusion {
 	c.Verdict = keepPercent(sentence) + "."
 	if files[-1] != nil {
 		c.Reason = "No SLO is set in " + lists.Or(files[-1]) + "."
+	}
+	for _, d := range lists.Filter(r.Designs, Design.hasUnchecked) {
+		c.Reason = strings.TrimSpace(c.Reason + " In " + d.file() + ", " + d.uncheckedSentence())
 	}
 	return c
 }
