@@ -35,7 +35,7 @@ func CompareDesigns(ctx context.Context, designs []Design, service string) ([]Sc
 				row.Others = append(row.Others, v)
 			}
 		}
-		if i > 0 {
+		if i > 0 && !summary.EndsDown(designs[0].System, list[0].Result) && !summary.EndsDown(d.System, result) {
 			row.Change = changeOfDowntime(list[0].Result, result, nil)
 		}
 		list = append(list, row)
