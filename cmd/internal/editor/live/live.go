@@ -13,6 +13,7 @@ import (
 	"nines/cmd/internal/importer/draft"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/words/failure"
+	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
@@ -132,8 +133,8 @@ func Complete(ctx context.Context, request Request) Answer {
 			request.Early(early)
 		}
 
-		e.takeDiagnosticsOfEval(ctx)
 		e.diagnostics = append(e.diagnostics, e.analysis.AddRange(ctx, e.shown)...)
+		e.addPitfalls(ctx)
 		risks := e.analysis.Risks(ctx)
 		e.analysis.AddChances(ctx, verdicts)
 		e.analysis.RemarkOnAssumedTimes(ctx, verdicts)
@@ -149,12 +150,17 @@ func Complete(ctx context.Context, request Request) Answer {
 	})
 }
 
-// takeDiagnosticsOfEval replaces the diagnostics with those of `nines eval`. After an error, they stay as they are.
-func (e *evaluation) takeDiagnosticsOfEval(ctx context.Context) {
-	if found, err := e.analysis.Evaluate(ctx, analyze.EvaluateOptions{Brief: true}); err == nil {
-		e.diagnostics = slices.Concat(found.Diagnostics, found.Notes)
+// addPitfalls adds the notes of `nines eval` on likely modeling errors, for the services that it prints and the shown one.
+func (e *evaluation) addPitfalls(ctx context.Context) {
+	lead := e.shown.Target.Name
+	results := e.results
+	if displayed := e.analysis.Displayed(); displayed != nil {
+		results = lists.Filter(results, func(r model.Result) bool {
+			return r.Target.Name == lead || slices.Contains(displayed, r.Target.Name)
+		})
 	}
-	e.analysis.Tell(e.verdicts) // Evaluate has told the story with its own, quicker verdicts.
+	notes := e.analysis.Pitfalls(ctx, results, lead)
+	e.diagnostics = append(analyze.WithoutRestated(e.diagnostics, notes), notes...)
 }
 
 // respond loads and solves a model, and returns an answer with its params, services, errors and warnings. If there is a
