@@ -282,6 +282,7 @@ func (t *trial) testMissingParts() error {
 	return t.runSteps("missing",
 		func() error { return t.watch(provider) },
 		func() error { return t.expect("fixes", "only with another provider:") },
+		func() error { return t.expect("steps", "only with another provider:") },
 		func() error { return t.replaceModel("service shop { never fails }\n") },
 		func() error { return t.expect("plan", "there is no next nine") },
 		func() error { return t.expect("needs", "no dependencies") },

@@ -144,6 +144,65 @@ func (t *trial) testHostedVersions() error {
 		func() error { return t.expectStored(a) })
 }
 
+// testHostedOverwriting pastes over a model and clears the editor in two ways. Each model must stay stored.
+func (t *trial) testHostedOverwriting() error {
+	const first, second = "service a { fails every 9d repair 1h }", "service b { fails every 9d repair 1h }"
+	paste := func(text string) error {
+		return errors.Join(t.typeText(selectAll), t.devtools("Input.insertText", object{"text": text}, nil))
+	}
+	return t.runSteps("overwriting",
+		func() error { return t.visit("") },
+		func() error { return t.expect("verdict", "SLO met") },
+		func() error { return errors.Join(paste(first), paste(second)) },
+		func() error { return t.expectStored(second, first) },
+		func() error { return errors.Join(t.typeText(undoKeys), t.expectModel(first)) },
+		func() error { return t.expectStored(second, first) },
+		func() error { return errors.Join(t.typeText(selectAll+backspace), t.expectModel("")) },
+		func() error { return t.typeText("# new") },
+		func() error { return t.expectStored("# new", second, first) },
+		func() error { return t.typeText(" model" + strings.Repeat(backspace, len("# new model"))) },
+		func() error { return t.expectModel("") },
+		func() error { return t.expectStored("# new model", second, first) })
+}
+
+// testHostedDeleting deletes two models with double clicks on a phone, and restores both in their places.
+func (t *trial) testHostedDeleting() error {
+	doubleClick := func(row int) error {
+		const findCenter = `const box = $("models").children[arguments[0]].lastChild.getBoundingClientRect()
+			return [box.x + box.width / 2, box.y + box.height / 2]`
+		var at [2]float64
+		err := t.run(findCenter, &at, row)
+		for count := 1; count <= 2; count++ {
+			for _, kind := range []string{"mousePressed", "mouseReleased"} {
+				event := object{"type": kind, "x": at[0], "y": at[1], "button": "left", "clickCount": count}
+				err = errors.Join(err, t.devtools("Input.dispatchMouseEvent", event, nil))
+			}
+		}
+		return err
+	}
+	return t.runSteps("deleting",
+		func() error { return errors.Join(t.visit(""), t.resize(390, 844, "dark")) },
+		func() error { return t.run(`storeModels(["# c", "# b", "# a"])`, nil) },
+		func() error { return errors.Join(t.clickOn("#yours"), t.expect("models", "# c")) },
+		func() error { return errors.Join(doubleClick(1), t.expectStored("# a", "# c")) },
+		func() error { return errors.Join(doubleClick(0), t.expectStored("# c")) },
+		func() error { return t.picture("deleted") },
+		func() error { return errors.Join(doubleClick(1), t.expectStored("# b", "# c")) },
+		func() error { return errors.Join(doubleClick(0), t.expectStored("# a", "# b", "# c")) })
+}
+
+// testHostedOwnLink edits a stored model until it equals an opened link. It must stay stored, unlike an unchanged link.
+func (t *trial) testHostedOwnLink() error {
+	return t.runSteps("own",
+		func() error { return errors.Join(t.visit(oldLink(model)), t.expectModel(model)) },
+		func() error { return errors.Join(t.typeText("#a"+undoKeys), t.expectStored()) },
+		func() error { return errors.Join(t.typeText(redoKeys), t.expectStored(model+"#a")) },
+		func() error { return errors.Join(t.visit(oldLink(model)), t.expectModel(model)) },
+		func() error { return t.inMenu("open", "4 lines") },
+		func() error { return t.typeText(toEnd + backspace + backspace) },
+		func() error { return t.expectStored(model) })
+}
+
 // testHostedAddresses checks that / and /index.html share their models, including those that each has stored on its own.
 func (t *trial) testHostedAddresses() error {
 	folder := filepath.Dir(strings.TrimPrefix(t.standalone, "file://"))

@@ -24,24 +24,32 @@ func (t *trial) expectIdle() error {
 	})
 }
 
+// recordRequests makes the page of `nines watch` note the service of each request of one kind that it sends.
+func (t *trial) recordRequests(kind string) error {
+	return t.run(`window.requests = []
+		const ask = engine.askNow
+		engine.askNow = (kind, text, service, ...rest) => {
+			if (kind === arguments[0]) requests.push(service)
+			return ask.call(engine, kind, text, service, ...rest)
+		}`, nil, kind)
+}
+
+// expectRequests waits until the recorded requests are for exactly the given services.
+func (t *trial) expectRequests(services ...string) error {
+	return wait("the list of requests", "«"+strings.Join(services, " ")+"»", func() (list string, err error) {
+		err = t.run(`return "«" + requests.join(" ") + "»"`, &list)
+		return list, err
+	})
+}
+
 // testBusy checks that the page announces a simulation, a search and a save, and searches once for all services.
 func (t *trial) testBusy() error {
-	const countSearches = `window.searches = 0
-		const ask = engine.ask
-		engine.ask = (kind, ...rest) => {
-			if (kind === "plan") searches++
-			return ask.call(engine, kind, ...rest)
-		}`
-	searches := func() (count string, err error) {
-		err = t.run(`return "«" + searches + "»"`, &count)
-		return count, err
-	}
 	return t.runSteps("busy",
 		t.allowDelays,
 		func() error { return t.watch(twoServices) },
 		t.expectIdle,
 		func() error {
-			return errors.Join(t.run(countSearches, nil), t.hold("complete"), t.hold("plan"), t.hold("save"))
+			return errors.Join(t.recordRequests("plan"), t.hold("complete"), t.hold("plan"), t.hold("save"))
 		},
 		func() error { return t.replaceModel(strings.ReplaceAll(twoServices, "100d", "10d")) },
 		func() error { return t.expect("busy", "simulation") },
@@ -61,9 +69,53 @@ func (t *trial) testBusy() error {
 		func() error { return t.expect("headline", "shop: ") },
 		pause,
 		t.expectIdle,
-		func() error { return wait("the number of searches", "«1»", searches) },
+		func() error { return t.expectRequests("shop") },
 		func() error { return t.clickOn("#all") },
 		func() error { return t.expect("verdicts", "2 of 2 met") })
+}
+
+// testReturnToService leaves a service and returns to it, during and after its refinement, which must run only once.
+func (t *trial) testReturnToService() error {
+	turnTo := func(service string) error {
+		return errors.Join(t.pick("service", service), t.expect("headline", service+": "))
+	}
+	return t.runSteps("return",
+		t.allowDelays,
+		func() error { return errors.Join(t.watch(twoServices), t.expectIdle()) },
+		func() error { return errors.Join(t.recordRequests("complete"), t.hold("complete")) },
+		func() error { return errors.Join(t.typeText("#"), t.expectRequests("shop")) },
+		func() error { return errors.Join(turnTo("jobs"), turnTo("shop"), t.release("complete")) },
+		func() error { return errors.Join(t.expect("verdict", "met on average"), t.expectIdle()) },
+		func() error { return errors.Join(t.hold("complete"), turnTo("jobs"), t.expectRequests("shop", "jobs")) },
+		func() error { return errors.Join(turnTo("shop"), t.expect("verdict", "met on average")) },
+		func() error { return errors.Join(t.release("complete"), pause(), t.expectIdle()) },
+		func() error { return t.expectRequests("shop", "jobs") })
+}
+
+// testHiddenTab hides a tab whose refinement does not end. It must give way to the tab in use, and start none until it is
+// visible again.
+func (t *trial) testHiddenTab() error {
+	const stall = `const ask = engine.askNow
+		window.stalls = true
+		engine.askNow = (kind, text, service, signal, early) => kind === "complete" && stalls
+			? new Promise((_, fail) => (signal.onabort = fail))
+			: ask.call(engine, kind, text, service, signal, early)
+		document.onvisibilitychange = () => (stalls = document.hidden)`
+	var address string
+	inFront := func() error {
+		return errors.Join(
+			t.show(address), t.expectIdle(), t.expect("verdict", "met on average"),
+			t.write("shop.nines", model), t.expectModel(model), t.expect("goal", "Plan to reach"), pause(),
+			t.typeText("slo shop 99%"), t.expect("verdict", "met on average"))
+	}
+	return t.runSteps("hidden",
+		func() error { return errors.Join(t.watch(twoServices), t.expectIdle()) },
+		func() error { return t.run(`return location.href`, &address) },
+		func() error { return errors.Join(t.run(stall, nil), t.recordRequests("complete")) },
+		func() error { return errors.Join(t.write("shop.nines", twoServices+"#"), t.expectRequests("shop")) },
+		func() error { return t.inOtherTab(inFront) },
+		func() error { return errors.Join(t.expectModel(model), t.expectIdle()) },
+		func() error { return t.expectRequests("shop", "shop") })
 }
 
 // testOtherService moves a slider that breaks the SLO of a service that is not shown.

@@ -79,3 +79,17 @@ func TestMarginsInPlan(t *testing.T) {
 		}
 	}
 }
+
+func TestStepsHaveGroups(t *testing.T) {
+	for want, text := range map[string]string{
+		"":                            "component db { fails every 30d repair 1h }\nservice s { needs db }",
+		"only with another provider:": "external psp { availability 99.9% repair 1h }\nservice s { needs psp }",
+		"if you find a way:":          "service s { fails every 60d repair 15m }",
+	} {
+		r := request(text + "\nslo s 99.99%")
+		r.Service = "s"
+		if steps := PlanOf(t.Context(), r).Steps; len(steps) == 0 || steps[0].Group != want {
+			t.Errorf("got %+v, want the group %q", steps, want)
+		}
+	}
+}

@@ -42,13 +42,19 @@ function showButtons() {
   $("save").disabled = !hasUnsaved()
 }
 
-// display puts value into the editor and evaluates it. If it is a step of its own, the cursor goes to its end.
-function display(value, isStep) {
-  const old = text.value
-  let start = 0, rest = 0 // the lengths of the unchanged start and end
+// unchanged returns the lengths of the start and of the end that two texts have in common.
+function unchanged(old, value) {
+  let start = 0, rest = 0
   const most = Math.min(old.length, value.length)
   while (start < most && old[start] === value[start]) start++
   while (start + rest < most && old.at(-1 - rest) === value.at(-1 - rest)) rest++
+  return { start, rest }
+}
+
+// display puts value into the editor and evaluates it. If it is a step of its own, the cursor goes to its end.
+function display(value, isStep) {
+  const old = text.value
+  const { start, rest } = unchanged(old, value)
   if (old !== value) {
     text.setRangeText(value.slice(start, value.length - rest), start, old.length - rest, isStep ? "end" : "preserve")
   }
@@ -87,14 +93,28 @@ text.onbeforeinput = event => {
   const isKey = /^(insertText|deleteContent)/.test(event.inputType)
   const stayed = text.selectionStart === typing?.cursor && text.selectionEnd === typing.cursor
   const continues = event.inputType === typing?.kind && (isKey && stayed || event.isComposing)
-  announced = continues ? typing : { kind: event.inputType }
+  announced = continues ? typing : { kind: event.inputType, selected: text.selectionEnd - text.selectionStart }
 }
 text.oninput = () => {
   typing = announced ?? {}
   announced = null
   typing.cursor = text.selectionEnd
+  typing.before ??= version.text
+  if (!typing.hasLeft && replacesMost(typing)) {
+    typing.hasLeft = true
+    keeper.leave(typing.before)
+  }
   change(text.value, typing)
 }
+
+// replacesMost reports whether a run of keys has removed or overwritten at least half of the text before it. That is how
+// a user turns to another model: by pasting over the old one, or by clearing the editor.
+function replacesMost({ before, selected = 0 }) {
+  const { start, rest } = unchanged(before, text.value)
+  const removed = Math.max(selected, before.length - start - rest)
+  return text.value !== before && removed >= before.length / 2
+}
+
 $("undo").onclick = undo
 $("redo").onclick = redo
 addEventListener("keydown", event => {

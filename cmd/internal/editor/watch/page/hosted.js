@@ -26,8 +26,9 @@ let ownLink = "" // the link that the page last wrote
 let linking = 0 // the timer that updates the address
 const given = new Set() // the models of opened links, and deleted models
 
-// isEdited reports whether the model is the visitor's own work.
-const isEdited = () => text.value.trim() !== "" && !given.has(text.value) && start.examples.every(e => e.text !== text.value)
+// isOwn reports whether a model is the visitor's own work.
+const isOwn = model => model.trim() !== "" && !given.has(model) && start.examples.every(e => e.text !== model)
+const isEdited = () => isOwn(text.value)
 
 // isLinkInQuestion reports whether the address has a link that the page has not opened, and must therefore keep.
 const isLinkInQuestion = () => Boolean($("opened") ?? $("damaged"))
@@ -36,11 +37,17 @@ const keeper = {
   fileName: () => "model.nines",
   isAtRisk: () => isEdited() && !storedModels().includes(text.value),
   loadExample: example => replaceModel("example", `the example "${example.name}"`, example.text),
+  // leave keeps a model that the visitor is overwriting. The text in the editor then counts as another model.
+  leave(model) {
+    switches.push([model, text.value])
+    if (kept === model) kept = null
+    if (isOwn(model) && !storedModels().includes(model)) storeModels([...storedModels(), model])
+  },
   changed() {
     notify("damaged")
     notify("left")
-    storeInTab()
     storeForNextVisit()
+    storeInTab()
     clearTimeout(linking)
     linking = setTimeout(() => isLinkInQuestion() || updateAddress(), 300)
   },
@@ -56,6 +63,7 @@ function storeInTab() {
 // ---- The stored models
 
 let kept = null // the stored model that this tab's next edit replaces
+let opened = null // the text from which the current edits started
 let previous = null // the text before the current change
 const switches = [] // the pairs of models of which one has replaced the other in the editor
 
@@ -78,13 +86,15 @@ function mergeStorage() {
   if (storeModels([...latestFirst].reverse())) localStorage.removeItem(storageKey("models", path))
 }
 
-// storeForNextVisit follows a change of the text. An edit replaces or removes this tab's stored model. A switch to another
-// model replaces none, also when it is undone or redone.
+// storeForNextVisit follows a change of the text. An edit replaces this tab's stored model, or removes it if nothing of
+// the visitor's work is left. A switch to another model replaces none, also when it is undone or redone.
 function storeForNextVisit() {
   const before = previous
   previous = text.value
   if (before === text.value) return
-  if (before === null || switches.some(pair => pair.includes(before) && pair.includes(text.value))) return adopt()
+  const isSwitch = !gesture && switches.some(pair => pair.includes(before) && pair.includes(text.value))
+  if (before === null || isSwitch) return adopt()
+  if (text.value !== opened) given.delete(text.value) // The visitor has written it, although a link had it too.
   const others = storedModels().filter(model => model !== kept)
   const own = isEdited() ? [text.value] : []
   if (!storeModels([...others.filter(model => !own.includes(model)), ...own])) return
@@ -93,16 +103,25 @@ function storeForNextVisit() {
 
 // adopt makes the model in the editor this tab's stored model. That is no edit, so it does not become the latest.
 function adopt() {
+  opened = text.value
   kept = isEdited() ? text.value : null
   if (keeper.isAtRisk()) storeModels([kept, ...storedModels()])
   else showModels()
 }
 
+const deleted = new Set() // the models that this tab has deleted, and can restore
+let listed = [] // the models in the menu, where the deleted ones keep their places
+
 // showModels fills the menu of stored models. Versions of one model begin alike, so each also shows a line of its own.
 function showModels() {
   const models = storedModels().reverse()
-  $("yours").hidden = !models.length
   $("yours").textContent = `Your models (${models.length})`
+  for (const model of models) deleted.delete(model)
+  for (const [i, model] of listed.entries()) {
+    if (deleted.has(model)) models.splice(i, 0, model)
+  }
+  listed = models
+  $("yours").hidden = !models.length
   if (!$("models").matches(":popover-open")) return
   if (!models.length) return $("models").hidePopover()
   const lines = models.map(model => new Set(model.trim().split("\n")))
@@ -112,8 +131,14 @@ function showModels() {
     const facts = [`${count} line${count > 1 ? "s" : ""}`, own && brief(own, 70)]
     const name = brief(model)
     const details = make("small", {}, facts.filter(Boolean).join(" · "))
-    const open = make("button", { ariaCurrent: model === text.value, onclick: () => openStored(model) }, name, details)
-    return make("li", {}, open, make("button", { ariaLabel: "Delete " + name, onclick: () => deleteStored(model) }, "Delete"))
+    const state = { ariaCurrent: model === text.value, disabled: deleted.has(model) }
+    const open = make("button", { ...state, onclick: () => openStored(model) }, name, details)
+    const [label, action] = deleted.has(model) ? ["Restore", restoreStored] : ["Delete", deleteStored]
+    const onclick = event => {
+      if (event.detail <= 1) action(model) // The second click of a double click would undo the first.
+      $("models").children[i]?.lastChild.focus()
+    }
+    return make("li", {}, open, make("button", { ariaLabel: `${label} ${name}`, onclick }, label))
   }))
 }
 
@@ -128,22 +153,22 @@ function deleteStored(model) {
   store("localStorage", "deleted", model) // tells the other tabs, which would store it again if they show it
   store("localStorage", "deleted", null)
   disown(model)
+  deleted.add(model)
   storeModels(storedModels().filter(other => other !== model))
-  const restore = () => {
-    given.delete(model)
-    storeModels([model, ...storedModels().filter(other => other !== model)])
-    adopt()
-    storeInTab()
-    notify("deleted")
-  }
-  notify("deleted", `Deleted "${brief(model)}".`, { Restore: restore, OK: () => notify("deleted") })
+}
+
+function restoreStored(model) {
+  given.delete(model)
+  storeModels(listed.filter(other => other === model || !deleted.has(other)).reverse())
+  if (model === text.value) adopt()
+  storeInTab()
 }
 
 // disown keeps a deleted model out of the storage. If the editor has it, it stays there, and an edit stores it anew.
 function disown(model) {
   if (model !== text.value) return
   given.add(model)
-  kept = null
+  adopt()
   keeper.changed()
 }
 

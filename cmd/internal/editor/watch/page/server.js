@@ -4,6 +4,27 @@
 // share one stream of events, and take turns with each of the four kinds of requests.
 "use strict"
 
+const slowRequests = new BroadcastChannel(location.pathname + " slow") // announces each one to the other tabs
+
+// whenVisible runs a slow request, which takes an abort signal, without holding up the tab in use. A hidden tab starts
+// none. If another tab starts one, a hidden tab aborts its own, and repeats it later.
+async function whenVisible(request, signal) {
+  for (;;) {
+    if (document.hidden) await new Promise(done => document.addEventListener("visibilitychange", done, { once: true }))
+    const turn = new AbortController()
+    const giveWay = () => document.hidden && turn.abort()
+    slowRequests.addEventListener("message", giveWay)
+    slowRequests.postMessage("")
+    try {
+      return await request(AbortSignal.any([signal, turn.signal]))
+    } catch (error) {
+      if (!turn.signal.aborted) throw error
+    } finally {
+      slowRequests.removeEventListener("message", giveWay)
+    }
+  }
+}
+
 const engine = {
   // open calls follow with the state of the file, now and whenever it changes. It calls stopped if the server is gone.
   open(follow, stopped) {
@@ -23,10 +44,11 @@ const engine = {
       return new Promise(() => {}) // holds the lock until this tab is closed
     })
   },
-  // ask evaluates a model. kind is "answer", "complete", "plan" or "sliders". signal, if given, can abort the request.
+  // ask evaluates a model. kind is "answer", "complete", "plan" or "sliders". signal can abort the request.
   // early, if given, receives each pending answer that comes before the result.
   ask(kind, text, service, signal, early) {
-    return navigator.locks.request(kind, { signal }, () => this.askNow(kind, text, service, signal, early))
+    const request = signal => navigator.locks.request(kind, { signal }, () => this.askNow(kind, text, service, signal, early))
+    return kind === "complete" || kind === "plan" ? whenVisible(request, signal) : request(signal)
   },
   async askNow(kind, text, service, signal, early) {
     const response = await this.post(`${kind}?service=${encodeURIComponent(service)}`, text, signal)

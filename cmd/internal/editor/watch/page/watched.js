@@ -17,6 +17,7 @@ const keeper = {
   fileName: () => file?.name.split(/[\\/]/).at(-1) ?? "model.nines",
   isAtRisk: () => file !== null && (text.value !== unedited || file.problem !== ""),
   loadExample: example => load(example.text),
+  leave() {}, // The file has one model.
   changed() {}, // The file changes only when the user saves.
   save() {
     const saveText = (saved = text.value) => inTurn(() => file && save(saved))
