@@ -36,3 +36,18 @@ func FixHeading(g judge.FixGroup) string {
 		judge.UnmeasuredProviders: "only with another provider, and not measured:",
 	}[g]
 }
+
+// StepHeading returns the words above the changes of a plan that are like c, or "" for the first changes.
+func StepHeading(c judge.PlannedChange) string {
+	switch {
+	case c.Change.Softens():
+		return "as --soften allows:"
+	case judge.IsFallback(c.Improvement):
+		return FixHeading(judge.GroupOf(c.Improvement))
+	case c.LowersRate():
+		return "only with more reliable components:"
+	case c.IsWish():
+		return FixHeading(judge.Wishes)
+	}
+	return ""
+}
