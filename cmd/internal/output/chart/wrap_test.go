@@ -138,3 +138,14 @@ func TestTallChartsPrint(t *testing.T) {
 		}
 	}
 }
+
+// The days of a year begin to the right of the name of every month.
+func TestMonthNamesHaveRoom(t *testing.T) {
+	g := &Year{Months: make([]Month, 12)}
+	font := Font{Size: labelSize}
+	for i := range g.Months {
+		if font.Width(monthName(i)) >= g.nameWidth(font) {
+			t.Errorf("%s reaches into its days", monthName(i))
+		}
+	}
+}

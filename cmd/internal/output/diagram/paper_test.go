@@ -15,7 +15,7 @@ var fontSize = regexp.MustCompile(`font-size="([\d.]+)"`)
 
 // A diagram of any size prints on A4 with text of at least 6 points. It is complete, or says that it is not.
 func TestOnPaper(t *testing.T) {
-	for nodes, wantComplete := range map[int]bool{3: true, 12: true, 30: true, 150: false} {
+	for nodes, wantComplete := range map[int]bool{3: true, 12: true, 30: true, 58: false, 150: false} {
 		g := &graph.Graph{}
 		for i := range nodes {
 			name := fmt.Sprint("service ", i)
@@ -37,6 +37,9 @@ func TestOnPaper(t *testing.T) {
 		isComplete := strings.Count(svg, ">8.77 h") == nodes
 		if isComplete != wantComplete || isComplete == strings.Contains(svg, "simplified") {
 			t.Errorf("%d nodes: complete is %v, want %v, and a note otherwise", nodes, isComplete, wantComplete)
+		}
+		if boxes := strings.Count(svg, ">service "); boxes < nodes && nodes < 150 { // Details go first.
+			t.Errorf("%d nodes: only %d are shown", nodes, boxes)
 		}
 		scale := min(680/size.Width, 925/size.Height)
 		if size.Turned {
