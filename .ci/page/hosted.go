@@ -144,9 +144,11 @@ func (t *trial) testHostedVersions() error {
 		func() error { return t.expectStored(a) })
 }
 
-// testHostedOverwriting pastes over a model and clears the editor in two ways. Each model must stay stored.
+// testHostedOverwriting pastes over a model and clears the editor in several ways. Each model must stay stored.
 func (t *trial) testHostedOverwriting() error {
 	const first, second = "service a { fails every 9d repair 1h }", "service b { fails every 9d repair 1h }"
+	const third = "a model of many short words that go one by one"
+	const deleteWord = "\ue009" + backspace + "\ue000" // with the Control key
 	paste := func(text string) error {
 		return errors.Join(t.typeText(selectAll), t.devtools("Input.insertText", object{"text": text}, nil))
 	}
@@ -160,9 +162,11 @@ func (t *trial) testHostedOverwriting() error {
 		func() error { return errors.Join(t.typeText(selectAll+backspace), t.expectModel("")) },
 		func() error { return t.typeText("# new") },
 		func() error { return t.expectStored("# new", second, first) },
-		func() error { return t.typeText(" model" + strings.Repeat(backspace, len("# new model"))) },
+		func() error { return t.typeText(strings.Repeat(backspace, len("# new"))) }, // too short to be kept
+		func() error { return errors.Join(t.expectModel(""), t.expectStored(second, first)) },
+		func() error { return t.typeText(third + strings.Repeat(deleteWord, strings.Count(third, " ")+2)) },
 		func() error { return t.expectModel("") },
-		func() error { return t.expectStored("# new model", second, first) })
+		func() error { return t.expectStored(third, second, first) })
 }
 
 // testHostedDeleting deletes two models with double clicks on a phone, and restores both in their places.

@@ -159,13 +159,20 @@ func (c contender) unshared(rival contender) []string {
 	others := slices.DeleteFunc(rival.costliestFirst(), hasNamesake)
 	var names []string
 	for _, name := range slices.DeleteFunc(c.costliestFirst(), hasNamesake) {
-		if i := slices.IndexFunc(others, func(other string) bool { return ratio(name, other) <= alike }); i >= 0 {
+		isRenamed := func(other string) bool { return ratio(name, other) <= alike && !rival.declares(name) && !c.declares(other) }
+		if i := slices.IndexFunc(others, isRenamed); i >= 0 {
 			others = slices.Delete(others, i, i+1)
 		} else {
 			names = append(names, name)
 		}
 	}
 	return names
+}
+
+// declares reports whether c has a component, a group or a service with the given name.
+func (c contender) declares(name string) bool {
+	return slices.ContainsFunc(c.System.Parts, func(p model.Part) bool { return model.Unindexed(p.Template) == name }) ||
+		slices.ContainsFunc(c.System.Nodes, func(n model.Node) bool { return model.Unindexed(n.Name) == name })
 }
 
 // costliestFirst names all stated availabilities of c.

@@ -89,6 +89,10 @@ func TestUnevenNotes(t *testing.T) {
 		"two SLAs like the shared one": {
 			[]string{"component db { fails every 9999h repair 1h }" + withCDN, "component db { availability 99.95% }" + withCDN}, above,
 		},
+		"another SLA as large": {
+			[]string{"component db { fails every 499h repair 1h }" + withCDN, "component db { availability 99.95% }" + shop},
+			"db were below about 99.75",
+		},
 		"only a renamed SLA": {
 			[]string{
 				"component db { fails every 9999h repair 1h }" + strings.ReplaceAll(withCDN, "cdn", "edge"),

@@ -94,6 +94,10 @@ text.onbeforeinput = event => {
   const stayed = text.selectionStart === typing?.cursor && text.selectionEnd === typing.cursor
   const continues = event.inputType === typing?.kind && (isKey && stayed || event.isComposing)
   announced = continues ? typing : { kind: event.inputType, selected: text.selectionEnd - text.selectionStart }
+  if ([event.inputType, typing?.kind].every(kind => kind?.startsWith("delete"))) { // Clearing can take many steps.
+    announced.before = typing.before
+    announced.hasLeft = typing.hasLeft
+  }
 }
 text.oninput = () => {
   typing = announced ?? {}
@@ -112,7 +116,8 @@ text.oninput = () => {
 function replacesMost({ before, selected = 0 }) {
   const { start, rest } = unchanged(before, text.value)
   const removed = Math.max(selected, before.length - start - rest)
-  return text.value !== before && removed >= before.length / 2
+  const shortestModel = 20 // characters; less is a typo that is being corrected
+  return text.value !== before && before.length >= shortestModel && removed >= before.length / 2
 }
 
 $("undo").onclick = undo
