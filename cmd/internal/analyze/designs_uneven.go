@@ -159,7 +159,9 @@ func (c contender) unshared(rival contender) []string {
 	others := slices.DeleteFunc(rival.costliestFirst(), hasNamesake)
 	var names []string
 	for _, name := range slices.DeleteFunc(c.costliestFirst(), hasNamesake) {
-		isRenamed := func(other string) bool { return ratio(name, other) <= alike && !rival.declares(name) && !c.declares(other) }
+		isRenamed := func(other string) bool {
+			return ratio(name, other) <= alike && !rival.declares(name) && !c.declares(other)
+		}
 		if i := slices.IndexFunc(others, isRenamed); i >= 0 {
 			others = slices.Delete(others, i, i+1)
 		} else {
