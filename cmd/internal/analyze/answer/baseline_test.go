@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"reflect"
@@ -136,5 +137,25 @@ service s { runs vm x 4  needs db  deploys 4/w bad 2%% detect 6m rollback 8m }`
 	low, high := plausibleRange(got)
 	if is.Value < low || is.Value > high || math.Abs(got.Value/was.Value/ratio.Value-1) > 1e-9 || e.history != nil {
 		t.Errorf("got %+v from the ratio %+v, want %g", got, ratio, is.Value)
+	}
+}
+
+// A time limit can end just after a history is recorded. The comparisons that follow must still find one.
+func TestInterruptKeepsHistory(t *testing.T) {
+	sys := load(t, frequentOutages)
+	e := Engines{Workers: 1, ceiling: limit{events: 60_000}}
+	found, err := e.Evaluate(WithoutSolver(t.Context()), sys, Question{LongRun: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := e.NewBaseline(sys, found.Results)
+	if b.record(t.Context()) == nil {
+		t.Fatal("there is no history")
+	}
+	b.recorded = false
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	if b.record(ended) == nil {
+		t.Error("the history is lost")
 	}
 }
