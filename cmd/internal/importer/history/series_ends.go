@@ -42,6 +42,9 @@ func hasEndWord(words []string) bool { return hasAny(words, endWords) }
 // beginsWithEndName reports whether a name begins with a known one, apart from words for a time. Later words give a unit
 // or a zone, as in `window_end_ms` or `End (CET)`, whereas earlier words say that something else ends.
 func beginsWithEndName(name string) bool {
+	if words := table.Words(name); len(words) > 1 && hasEndWord(words[:1]) && words[1] == "at" { // as in `finished_at`
+		return true
+	}
 	timeWords := []string{"time", "timestamp", "ts", "date", "datetime", "at", "utc", "unix", "epoch"}
 	rest := lists.Filter(table.Words(name), func(word string) bool { return !slices.Contains(timeWords, word) })
 	for n := range rest {

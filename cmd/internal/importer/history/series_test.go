@@ -191,7 +191,9 @@ func TestDoubtfulEnds(t *testing.T) {
 		code          string
 	}{
 		{"slot_end", 10, 4, 4, ""},
-		{"finished_at", 9, 3, 4, ""},
+		{"slot_end", 9, 3, 4, ""},
+		{"finished_at", 3, 3, 3, ""},
+		{"completed_at", 3, 3, 3, ""},
 		{"slot_end", 3, 3, 10, "W150"},
 		{"query_finished", 3, 10, 10, "W150"},
 		{"query_finished", 300, 300, 10, "W150"},
