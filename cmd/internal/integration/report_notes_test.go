@@ -36,7 +36,7 @@ func TestReportHasNotesOfEval(t *testing.T) {
 		t.Fatal("the examples are missing")
 	}
 	aging := reportModel(t, "component disk { fails weibull(shape 4, scale 3y) repair 1d }\nservice shop { needs disk }")
-	for t, file := range modeltest.Rows(t, 2, slices.Concat([]string{aging}, imported, others)) {
+	for t, file := range modeltest.Rows(t, 0, slices.Concat([]string{aging}, imported, others)) {
 		got := noteCodes(page(t, file))
 		isLacking := func(code string) bool { return !slices.Contains(got, code) }
 		if lacking := lists.Filter(evalCodes(file), isLacking); lacking != nil {
