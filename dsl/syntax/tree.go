@@ -416,12 +416,13 @@ func (*Maintenance) clause() {}
 
 // Manner is a keyword that modifies how maintenance takes components out of service. With "anyway", maintenance
 // continues even while another listed component is down. With "announced", its downtime is reported separately. With
-// "rolling", it takes one replica at a time instead of the whole service.
+// "rolling", it takes one replica at a time instead of the whole service. With "renews", a working component is as good
+// as new after its turn.
 //
-//	Manner = "anyway" | "announced" | "rolling" .
+//	Manner = "anyway" | "announced" | "rolling" | "renews" .
 type Manner struct {
 	Span
-	Word string `parser:"@( 'anyway' | 'announced' | 'rolling' )"`
+	Word string `parser:"@( 'anyway' | 'announced' | 'rolling' | 'renews' )"`
 }
 
 // Together says how many components are in maintenance at the same time.

@@ -18,7 +18,7 @@ var (
 	// These are the keywords of the options that are parsed by hand.
 	failsOptions       = strings.Fields("every at detect repair resync to start")
 	deploysOptions     = strings.Fields("bad detect rollback drops hits canary downtime")
-	maintenanceOptions = strings.Fields("takes every from for drops rolling announced")
+	maintenanceOptions = strings.Fields("takes every from for drops rolling announced renews")
 
 	// These are words such as "weibull" and "shape".
 	distributionNames, parameterNames = dist.Words()

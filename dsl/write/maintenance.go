@@ -41,6 +41,9 @@ func (w *writer) maintenanceStatements() []syntax.Statement {
 		if m.Announced {
 			s.Manner = append(s.Manner, &syntax.Manner{Word: "announced"})
 		}
+		if m.Renews {
+			s.Manner = append(s.Manner, &syntax.Manner{Word: "renews"})
+		}
 		list = append(list, s)
 	}
 	return list

@@ -103,6 +103,7 @@ func fingerprintCauses(sys *model.System, target string) map[causeKey]string {
 			m.Every,                        // the interval
 			m.Together,                     // how many components are out of service at a time
 			m.Anyway,                       // whether the work goes on while another component is down
+			sys.Renewed(&m) != nil,         // whether it resets ages
 			len(m.Takes),                   // the number of components
 			answer.OwnUnavailability(work)) // changes with the duration of the work
 	}

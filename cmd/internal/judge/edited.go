@@ -96,7 +96,7 @@ func settingsOf(sys *model.System) *settings {
 	}
 	for _, m := range sys.Maintenances {
 		s := settingOf(Aspect(model.MaintenanceCause), m.Name)
-		all.add(s, m.Every, float64(m.Together), numberOf(m.Anyway))
+		all.add(s, m.Every, float64(m.Together), numberOf(m.Anyway), numberOf(m.Renews))
 		if modes := sys.Parts[m.Slots[0]].Modes; modes != nil {
 			all.add(s, meanOf(modes[0].Repair))
 		}

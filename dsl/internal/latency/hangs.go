@@ -99,7 +99,7 @@ func (f *stepFinder) unansweredShare(part int, h *model.Health, withHangs bool) 
 			if h != nil && h.Check.Every > 0 {
 				length = min(length, lower.DetectionDelay(h, p))
 			}
-			share += length / m.Every.Mean()
+			share += length / min(m.Every.Mean(), f.written.MeanTimeToFailure(around, m.Every))
 		}
 	}
 	return share
@@ -111,7 +111,8 @@ func (f *stepFinder) canHang(node int) bool {
 }
 
 // pausesOf returns the hangs of the given replicas, which have one latency. It returns nil if a wait is not all that
-// hangs do to a try: they must be the replicas' own hangs, and must not cause a removal.
+// hangs do to a try: they must be the replicas' own hangs, and must not cause a removal. Their rate must not depend
+// on renewals.
 func (f *stepFinder) pausesOf(replicas []int, h *model.Health, latency dist.Law, wait float64) (pauses []model.Pause) {
 	first := &f.written.Nodes[replicas[0]]
 	if first.Kind != model.Leaf || h.Removes() {
@@ -122,6 +123,10 @@ func (f *stepFinder) pausesOf(replicas []int, h *model.Health, latency dist.Law,
 		part := f.written.Nodes[replica].Part
 		hangs := func(domain int) bool { return lower.HasHangs(&f.written.Parts[domain]) }
 		if f.written.Parts[part].Template != p.Template || slices.ContainsFunc(f.written.Enclosing(part), hangs) {
+			return nil
+		}
+		rateIsUnknown := func(m model.Mode) bool { return f.written.RenewalInterval(part) > 0 && !dist.Memoryless(m.Every) }
+		if slices.ContainsFunc(lower.HangsOf(p), rateIsUnknown) {
 			return nil
 		}
 	}

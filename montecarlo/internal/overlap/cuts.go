@@ -91,6 +91,8 @@ type finder struct {
 type alikeKey struct {
 	first int32
 	inSet bool
+
+	renewalInterval float64
 }
 
 // Find returns the outages of each target of p. If mission is not 0, the components that are never repaired count with
@@ -309,7 +311,7 @@ func (f *finder) traitsOf(cuts []int) Traits {
 // partCut returns the cut of a single part.
 func (f *finder) partCut(part int) int {
 	if _, known := f.ofPart[part]; !known {
-		key := alikeKey{first: f.Parts[part].FirstAlike, inSet: f.Parts[part].InSet}
+		key := alikeKey{first: f.Parts[part].FirstAlike, inSet: f.Parts[part].InSet, renewalInterval: f.Sys.RenewalInterval(part)}
 		if f.alike[key] == nil {
 			f.alike[key] = f.newPartCut(part)
 		}
@@ -341,7 +343,7 @@ func (f *finder) newPartCut(part int) *cut {
 		if m.Detect != nil {
 			wait += m.Detect.Mean()
 		}
-		rate := 1 / (m.Every.Mean() + wait + repair)
+		rate := 1 / (f.Sys.MeanTimeToFailure(part, m.Every) + wait + repair)
 		own := recoveryCurve(rate, wait, m.Repair)
 		if own[0] > longest {
 			longest = own[0]

@@ -54,7 +54,7 @@ func (p *Plan) listInitiators(x *Sampler) {
 			if !r.IsFailure(initialState, c.Clock) || r.IsCalendarClock(c.Clock) || r.IsSharedClock(c.Clock) {
 				continue
 			}
-			o := initiator{module: int32(i), clock: int32(c.Clock), life: c.Law, rate: 1 / c.Law.Mean()}
+			o := initiator{module: int32(i), clock: int32(c.Clock), life: c.Law, rate: 1 / r.MeanTimeToFailure(&c)}
 			if !(o.rate > 0) || math.IsInf(o.rate, 1) {
 				continue
 			}
@@ -67,6 +67,7 @@ func (p *Plan) listInitiators(x *Sampler) {
 			o.isUneven = !r.IsIndependentComponent() && !engine.Memoryless(c.Law) && !x.HasUsableHazard(c.Law)
 			o.part = x.PartOf(o.module, o.clock)
 			if o.part != model.None {
+				o.isUneven = o.isUneven && !p.isCutShort(o.part, c.Law)
 				o.kind = p.Kinds[o.part]
 			} else {
 				o.kind = nextKind
@@ -76,6 +77,13 @@ func (p *Plan) listInitiators(x *Sampler) {
 		}
 	}
 	p.firstInitiator = append(p.firstInitiator, int32(len(p.Initiators)))
+}
+
+// isCutShort reports whether a part is usually renewed before a life with a hazard rate ends. The idle path may then never
+// see that failure, and the part seldom reaches the ages at which its hazard rate is uneven.
+func (p *Plan) isCutShort(part int32, life dist.Law) bool {
+	interval := p.Sys.RenewalInterval(int(part))
+	return interval > 0 && engine.HasDensity(life) && life.CDF(interval) < 0.5
 }
 
 // noInitiator is the result of InitiatorOf for a clock that is not an initiator.

@@ -83,6 +83,10 @@ func (a *agingPlan) conditionsFrom(x *Sampler, m *engine.ModuleState) float64 {
 	if r := x.P.Rules[m.Rule]; r.IsIndependentComponent() && initial.WearOutRate > 0 {
 		return shortShare * r.MeanLife() // Its unknown age smooths its hazard rate.
 	}
+	if x.P.Rules[m.Rule].Renews() { // The mean rates are only estimates.
+		a.hasYoungSpares = true
+		return 0
+	}
 	rate := 0.0 // of the module's failures, if all its components are old
 	for _, timer := range initial.Timers {
 		switch {

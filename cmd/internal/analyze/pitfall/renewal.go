@@ -9,8 +9,8 @@ import (
 	"nines/model/dist"
 )
 
-// renewalNote returns a note if the author may expect maintenance to renew a component that wears out. In nines,
-// maintenance does not reset the age of a component.
+// renewalNote returns a note if the author may expect maintenance to renew a component that wears out. Without
+// `renews`, maintenance does not reset the age of a component.
 //
 // It returns nil unless the component has at least 15 % more downtime than it would have with renewal. It checks only
 // the first component of each maintenance, and skips inspections.
@@ -18,7 +18,7 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 	sys := c.System
 	for _, m := range sys.Maintenances {
 		hasComponent := len(m.Takes) > 0 && m.Takes[0] != model.None
-		if m.Inspects || !hasComponent {
+		if m.Inspects || !hasComponent || sys.RenewalInterval(m.Takes[0]) > 0 {
 			continue
 		}
 		p := &sys.Parts[m.Takes[0]]
@@ -38,14 +38,19 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 		if asWritten < smallFactor*renewed { // less than 15 % worse
 			continue
 		}
+		help := fmt.Sprintf("To replace it at that age, remove the maintenance and add `fails every fixed(%s) repair %s` to `%s`.",
+			quantity.Literal(interval), quantity.Literal(work), declaredName(p))
+		isWhole := func(part int) bool { return sys.Parts[part].Kind != model.Component }
+		if !slices.ContainsFunc(m.Takes, isWhole) {
+			help = "If each round restarts or replaces it, add `renews` to the maintenance. " + help
+		}
 		return &model.Diagnostic{
 			Code: "N327",
 			Pos:  m.Pos,
 			Summary: fmt.Sprintf("Maintenance does not make `%s` new, so it keeps wearing out. If it is replaced at "+
 				"that age, wear and maintenance take it down for about %s per year, not %s.",
 				declaredName(p), quantity.Duration(renewed*model.Year), quantity.Duration(asWritten*model.Year)),
-			Help: fmt.Sprintf("To replace it, remove the maintenance and add `fails every fixed(%s) repair %s` to `%s`.",
-				quantity.Literal(interval), quantity.Literal(work), declaredName(p)),
+			Help: help,
 		}
 	}
 	return nil

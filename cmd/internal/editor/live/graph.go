@@ -77,7 +77,7 @@ func (e *evaluation) layOut(ctx context.Context) (diagram *Graph, reason string)
 	missionTime := explained[0].At
 	steadyState := missionTime == 0
 	ownUnavailability := func(part int) (down float64, applies bool) {
-		return analyze.OwnUnavailability(&e.sys.Parts[part]), steadyState
+		return analyze.OwnUnavailability(&e.sys.Parts[part]), steadyState && e.sys.RenewalInterval(part) == 0
 	}
 	subject := &graph.Subject{
 		System:       e.sys,

@@ -19,6 +19,7 @@ type Names struct {
 	isTested     map[string]bool   // by the same name; see isOnlyTested
 	groupOf      map[string]string // by the same name: the group or service that has created a replica
 	partnerOf    map[string]string // by the name of a component: the one on the other side of its `else`
+	keepsAges    map[string]bool   // by the name of a maintenance, without indexes; see model.System.KeepsAges
 	isSole       map[string]bool   // by the same name; see SoleReplicas
 
 	all      titleOwners
@@ -51,6 +52,7 @@ func NamesIn(systems ...*model.System) *Names {
 		groupOf:      map[string]string{},
 		mayNotSwitch: map[string]bool{},
 		partnerOf:    map[string]string{},
+		keepsAges:    map[string]bool{},
 		isSole:       map[string]bool{},
 		all:          titleOwners{},
 		services:     titleOwners{},
@@ -76,6 +78,11 @@ func NamesIn(systems ...*model.System) *Names {
 			}
 			if judge.MayNotSwitch(sys.Nodes[i]) {
 				n.mayNotSwitch[model.Unindexed(sys.Nodes[i].Name)] = true
+			}
+		}
+		for k := range sys.Maintenances {
+			if m := &sys.Maintenances[k]; sys.KeepsAges(m) {
+				n.keepsAges[model.Unindexed(m.Name)] = true
 			}
 		}
 		n.addPartners(sys)
@@ -241,6 +248,9 @@ func (n *Names) Move(m model.Move) *model.Move {
 func (n *Names) Fix(fix model.Improvement) model.Improvement {
 	if fix.Change == model.Adopt { // its subject is a scenario
 		return fix
+	}
+	if fix.Change == model.HalfOften && n.keepsAges[model.Unindexed(fix.Subject.Name)] {
+		fix.KeepsAges = true
 	}
 	if fix.Move != nil {
 		fix.Move = n.Move(*fix.Move)
