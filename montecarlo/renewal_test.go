@@ -140,8 +140,8 @@ func TestRenewalWithInteractions(t *testing.T) {
 		"component c { fails every uniform(10d, 16d) repair 1d }\npool s { c x 2  maintenance every 12d for 2h rolling renews }",
 		"component c { fails every uniform(5d, 15d) repair 1d }\npool s { c x 2  maintenance every 2w for 2h rolling renews }",
 	}
-	for t, text := range modeltest.Rows(t, 1, models) {
-		checkAgainstPlainRuns(t, text+"\nsystem all-up = s")
+	for t, text := range modeltest.Rows(t, 0, models) {
+		checkAgainstPlainRuns(t, text+"\nsystem whole = s")
 	}
 }
 
@@ -175,7 +175,8 @@ func TestReliabilityWithRenewals(t *testing.T) {
 			system s = c`, c.shape))
 		life := dist.Weibull{Shape: c.shape, Scale: 1000}
 		want := math.Pow(life.Survival(500), c.n) * life.Survival(c.t)
-		opts := Options{Runs: 40000, Seed: 1, At: (500*c.n + c.t) * hour, Measures: []model.Measure{model.Reliability}, Confidence: 0.999}
+		at := (500*c.n + c.t) * hour
+		opts := Options{Runs: 40000, Seed: 1, At: at, Measures: []model.Measure{model.Reliability}, Confidence: 0.999}
 		got, _ := simulate(t, sys, opts).Results[0].Find(model.Reliability)
 		if want < got.Low || want > got.High || got.High-got.Low > 0.02 {
 			t.Errorf("%v: got %s, want %g", c, modeltest.Text(got), want)
@@ -190,7 +191,8 @@ func TestRenewalRevealsNothing(t *testing.T) {
 		component c { fails silent every uniform(0.1h, 1.9h) detect fixed(1000h) repair fixed(1h) }
 		maintenance m { takes c every 10h for fixed(1s) announced renews }
 		system s = c`)
-	got, _ := simulate(t, sys, Options{Runs: 50, Seed: 1, Measures: []model.Measure{model.Unavailability}}).Results[0].Find(model.Unavailability)
+	opts := Options{Runs: 50, Seed: 1, Measures: []model.Measure{model.Unavailability}}
+	got, _ := simulate(t, sys, opts).Results[0].Find(model.Unavailability)
 	if got.Value < 0.99 {
 		t.Errorf("got %s, want about 0.999", modeltest.Text(got))
 	}

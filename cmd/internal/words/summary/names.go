@@ -19,7 +19,7 @@ type Names struct {
 	isTested     map[string]bool   // by the same name; see isOnlyTested
 	groupOf      map[string]string // by the same name: the group or service that has created a replica
 	partnerOf    map[string]string // by the name of a component: the one on the other side of its `else`
-	keepsAges    map[string]bool   // by the name of a maintenance, without indexes; see model.System.KeepsAges
+	keepsAges    map[string]bool   // by the name of a maintenance or its owner, without indexes; see model.System.KeepsAges
 	isSole       map[string]bool   // by the same name; see SoleReplicas
 
 	all      titleOwners
@@ -80,11 +80,7 @@ func NamesIn(systems ...*model.System) *Names {
 				n.mayNotSwitch[model.Unindexed(sys.Nodes[i].Name)] = true
 			}
 		}
-		for k := range sys.Maintenances {
-			if m := &sys.Maintenances[k]; sys.KeepsAges(m) {
-				n.keepsAges[model.Unindexed(m.Name)] = true
-			}
-		}
+		n.addMaintenances(sys)
 		n.addPartners(sys)
 		for _, t := range sys.Targets {
 			n.AddResult(t.Name, t.Title, nil)
@@ -96,6 +92,22 @@ func NamesIn(systems ...*model.System) *Names {
 		}
 	}
 	return n
+}
+
+// addMaintenances fills n.keepsAges. A Move names only the owner of a maintenance, so an owner is left out if another of its
+// schedules renews.
+func (n *Names) addMaintenances(sys *model.System) {
+	owner := func(m model.Maintenance) string { return model.Unindexed(model.ParseName(m.Name).Declared) }
+	for _, m := range sys.Maintenances {
+		if !sys.KeepsAges(&m) {
+			continue
+		}
+		n.keepsAges[model.Unindexed(m.Name)] = true
+		renewsToo := func(other model.Maintenance) bool { return other.Renews && owner(other) == owner(m) }
+		if !slices.ContainsFunc(sys.Maintenances, renewsToo) {
+			n.keepsAges[owner(m)] = true
+		}
+	}
 }
 
 // addPartners records the two sides of each `else` between two components that nothing else uses.
@@ -249,8 +261,12 @@ func (n *Names) Fix(fix model.Improvement) model.Improvement {
 	if fix.Change == model.Adopt { // its subject is a scenario
 		return fix
 	}
-	if fix.Change == model.HalfOften && n.keepsAges[model.Unindexed(fix.Subject.Name)] {
-		fix.KeepsAges = true
+	if fix.Change == model.HalfOften {
+		subjects := append([]string{fix.Subject.Name}, fix.Subjects...)
+		if fix.Move != nil {
+			subjects = fix.Move.Owners
+		}
+		fix.KeepsAges = slices.ContainsFunc(subjects, func(name string) bool { return n.keepsAges[model.Unindexed(name)] })
 	}
 	if fix.Move != nil {
 		fix.Move = n.Move(*fix.Move)
