@@ -61,7 +61,7 @@ func (r *reader) atSchedule() bool {
 func (r *reader) atSchedulingWord() bool {
 	return r.atSchedule() || r.atHours(0) || r.atSynonym() || ordinals[r.peekWord()] > 0 ||
 		strings.Contains(r.peekWord(), "rolling") ||
-		r.isAny("once", "twice", "alternate", "alternating", "other", "biweekly", "bimonthly", "staggered", "renews")
+		r.isAny("once", "twice", "alternate", "alternating", "other", "biweekly", "bimonthly", "staggered")
 }
 
 // maintenanceStatement reads "maintenance NAME { takes a, b ... }", and returns a *Maintenance. The list after "takes"
@@ -136,7 +136,7 @@ func (r *reader) maintenanceOption(m *Maintenance) (found bool, err error) {
 	// other option begins that way.
 	mayBeBatchSize := (isBareNumber(t) && r.peekAt(1).Value == "at") || isFunction(t.Value)
 	switch {
-	case isAnyOf(t, "anyway", "announced", "rolling", "renews"):
+	case isAnyOf(t, "anyway", "announced", "rolling") || isAnyOf(t, "renews") && !r.atBatchSize():
 		r.Next()
 		m.Manner = append(m.Manner, &Manner{Span: spanOf(t), Word: t.Value})
 	case r.atBatchSize() || (inBraces && mayBeBatchSize): // "2 at a time"
