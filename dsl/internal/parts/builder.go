@@ -18,6 +18,7 @@ type Builder struct {
 	Networks          map[*symbols.Symbol]*Network
 	detectors         map[*symbols.Symbol]int     // by detector: its index in Sys.Detectors
 	CapacityShares    map[string][]*CapacityShare // by declared name, which may occur in several domains
+	longFaults        []longFault
 }
 
 // New returns a Builder that adds parts to the system of r.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"nines/dsl/internal/diag"
 	"nines/dsl/internal/eval"
@@ -167,7 +166,7 @@ func (b *Builder) checkExclusiveFailures(s Subject, clauses []syntax.Clause) {
 }
 
 // FailureMode returns the failure mode that one `fails` clause of s describes. It reports options that do not fit the
-// subject or the kind of failure, and warns if the subject would be down at least half of the time.
+// subject or the kind of failure.
 func (b *Builder) FailureMode(s Subject, f *syntax.Fails) model.Mode {
 	if f.Start != nil {
 		return b.failsToStart(s, f)
@@ -208,7 +207,7 @@ func (b *Builder) FailureMode(s Subject, f *syntax.Fails) model.Mode {
 	if m.Resync != nil && m.Resync.Mean() == 0 {
 		m.Resync = nil
 	}
-	b.warnIfMostlyDown(s, f, m)
+	b.noteIfMostlyDown(s, f, m)
 	return m
 }
 
@@ -223,33 +222,6 @@ func failureKind(f *syntax.Fails) model.ModeKind {
 		return model.ModeKind(i)
 	}
 	return model.FailStop
-}
-
-// warnIfMostlyDown warns if detecting and repairing the failure m takes at least as long as the time to failure, on
-// average. The mode comes from the clause f of s.
-func (b *Builder) warnIfMostlyDown(s Subject, f *syntax.Fails, m model.Mode) {
-	if m.Repair == nil {
-		return
-	}
-	up := m.Every.Mean()
-	down := m.Repair.Mean()
-	if m.Detect != nil {
-		down += m.Detect.Mean()
-	}
-	if down >= up {
-		b.Report("W124", f.Span,
-			"`%s` is down at least half of the time: it fails after %s on average and takes %s to recover.",
-			s.Name, diag.SecondsText(up), diag.SecondsText(down)).
-			Help("%s whether the time between failures and the repair time are swapped.", monthsOrCheck(f))
-	}
-}
-
-// monthsOrCheck begins the help for a time to failure that is too short. It offers months if f has the unit `m`.
-func monthsOrCheck(f *syntax.Fails) string {
-	if n, isNumber := f.Every.(*syntax.Number); isNumber && strings.TrimLeft(n.Text, "0123456789.") == "m" {
-		return fmt.Sprintf("`m` means minutes, so write `%so` for months. Otherwise check", n.Text)
-	}
-	return "Check"
 }
 
 // checkFailureOptions reports the first option of the clause f that does not fit the subject s or the kind of failure.
@@ -294,7 +266,7 @@ func (b *Builder) checkFailureOptions(s Subject, f *syntax.Fails, kind model.Mod
 }
 
 // hangMode returns the failure mode that a `hangs` clause of s describes. It reports `while running` unless s is a
-// component, and warns if the mean length of a hang is at least the mean time between hangs.
+// component.
 func (b *Builder) hangMode(s Subject, f *syntax.Fails) model.Mode {
 	if f.Repair == nil { // the parser has reported the missing `for`
 		b.FailWithoutMessage()
@@ -305,13 +277,7 @@ func (b *Builder) hangMode(s Subject, f *syntax.Fails) model.Mode {
 	m := model.NewHang(b.TimeToFailure(f.Every, f.At), b.EvalTime(f.Repair, "`for`", eval.NonZero))
 	m.Running = f.Running != nil
 	m.Pos = b.Pos(f.Span)
-	// A hang stores its length in Detect, because it is never noticed while it lasts.
-	if m.Every != nil && m.Detect != nil && m.Detect.Mean() >= m.Every.Mean() {
-		b.Report("W124", f.Span,
-			"`%s` is down at least half of the time: it hangs after %s on average, and stays hung for %s.",
-			s.Name, diag.SecondsText(m.Every.Mean()), diag.SecondsText(m.Detect.Mean())).
-			Help("%s whether the times after `every` and `for` are swapped.", monthsOrCheck(f))
-	}
+	b.noteIfMostlyDown(s, f, m)
 	return m
 }
 
