@@ -73,8 +73,21 @@ func (s *System) MeanTimeToFailure(part int, life dist.Law) float64 {
 	return min(working/life.CDF(interval), mostLifeGain*life.Mean())
 }
 
-// KeepsAges reports whether m takes out a part that ages and that no maintenance renews. It may take out that part
-// directly, or with a whole service or failure domain.
+// RenewalMargin is the factor by which the estimate of MeanTimeToFailure is taken to be wrong at most. Renewals follow the
+// calendar and not the age, which matters for a part that often fails between two of them.
+const RenewalMargin = 2
+
+// ShortestTimeToFailure is like MeanTimeToFailure, but errs on the short side, for limits on errors. Renewals shorten the
+// lives of a part that fails young, and those of other parts only lengthen if the rounds are on time.
+func (s *System) ShortestTimeToFailure(part int, life dist.Law) float64 {
+	if s.RenewalInterval(part) == 0 || dist.Memoryless(life) {
+		return life.Mean()
+	}
+	return min(life.Mean(), s.MeanTimeToFailure(part, life)/RenewalMargin)
+}
+
+// KeepsAges reports whether m takes out a part that ages, and does not renew it. It may take out that part directly, or
+// with a whole service or failure domain.
 func (s *System) KeepsAges(m *Maintenance) bool {
 	if m.Renews || m.Inspects {
 		return false
@@ -92,7 +105,7 @@ func (s *System) KeepsAges(m *Maintenance) bool {
 		}
 	}
 	for part := range s.Parts {
-		if !s.Parts[part].Ages() || s.RenewalInterval(part) > 0 {
+		if !s.Parts[part].Ages() {
 			continue
 		}
 		if slices.ContainsFunc(s.WithEnclosing(part), func(around int) bool { return isOut[around] }) {

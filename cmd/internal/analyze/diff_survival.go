@@ -2,11 +2,13 @@ package analyze
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
 	"nines/model"
+	"nines/model/dist"
 )
 
 // This file compares two versions of a model that both miss a `survives` requirement. A breaking set is a set of
@@ -17,11 +19,18 @@ import (
 func compareSurvival(ctx context.Context, was, is side) judge.Trend {
 	a, knownBefore := was.breakingSets(ctx)
 	b, knownAfter := is.breakingSets(ctx)
-	switch {
-	case !knownBefore || !knownAfter:
+	if !knownBefore || !knownAfter {
 		return judge.Unclear
-	case survivesLess(a, b):
+	}
+	margin := 1.0
+	if !maps.Equal(a.estimates, b.estimates) {
+		margin = model.RenewalMargin
+	}
+	switch {
+	case survivesLess(a, b.withRisksTimes(1/margin)):
 		return judge.Worse
+	case survivesLess(a, b.withRisksTimes(margin)):
+		return judge.Unclear
 	}
 	return judge.Same
 }
@@ -52,6 +61,29 @@ type breakingSets struct {
 	singlesRisk float64 // the sum of their probabilities
 	othersRisk  float64 // the same for the other sets, if isComplete
 	isComplete  bool
+
+	estimates map[string]float64 // by name: the probabilities of the members that maintenance renews
+}
+
+func (s breakingSets) withRisksTimes(factor float64) breakingSets {
+	s.singlesRisk *= factor
+	s.othersRisk *= factor
+	return s
+}
+
+// addMember returns the probability that a part is down by itself, and records it if it is only an estimate.
+func (s *breakingSets) addMember(sys *model.System, part int) float64 {
+	p := sys.Parts[part]
+	if sys.RenewalInterval(part) == 0 {
+		return answer.OwnUnavailability(&p)
+	}
+	p.Modes = slices.Clone(p.Modes)
+	for i, m := range p.Modes {
+		p.Modes[i].Every = dist.Exponential{MeanTime: sys.MeanTimeToFailure(part, m.Every)}
+	}
+	p.Automaton = model.NewAutomaton(p.Modes)
+	s.estimates[p.Name] = answer.OwnUnavailability(&p)
+	return s.estimates[p.Name]
 }
 
 // breakingSets finds the breaking sets of the requirement of s, and reports whether they could be counted. A verdict
@@ -60,6 +92,7 @@ func (s side) breakingSets(ctx context.Context) (sets breakingSets, known bool) 
 	sys := s.analyzer.System
 	q := s.verdict.Requirement
 	parts := slices.Clone(q.Survives.Parts)
+	sets.estimates = map[string]float64{}
 	partNamed := map[string]int{}
 	for _, part := range parts {
 		partNamed[sys.Parts[part].Name] = part
@@ -78,7 +111,7 @@ func (s side) breakingSets(ctx context.Context) (sets breakingSets, known bool) 
 		for _, names := range v.Broken {
 			risk := 1.0
 			for _, name := range names {
-				risk *= answer.OwnUnavailability(&sys.Parts[partNamed[name]])
+				risk *= sets.addMember(sys, partNamed[name])
 			}
 			if len(names) != 1 {
 				sets.othersRisk += risk

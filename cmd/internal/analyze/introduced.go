@@ -135,7 +135,7 @@ func (f fingerprints) addOwnFailures(sys *model.System, node int) {
 	if part.Kind == model.ServiceItself {
 		name = sys.Nodes[part.Owner].Name // the name of the service
 	}
-	f.add(name, part.Kind.Cause(), answer.OwnUnavailability(part))
+	f.add(name, part.Kind.Cause(), answer.OwnUnavailability(part), sys.RenewalInterval(n.Part))
 }
 
 // addMembers records two things about each component in a group node: the group's rule, such as 2 of 3, and the

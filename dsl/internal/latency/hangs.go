@@ -99,7 +99,7 @@ func (f *stepFinder) unansweredShare(part int, h *model.Health, withHangs bool) 
 			if h != nil && h.Check.Every > 0 {
 				length = min(length, lower.DetectionDelay(h, p))
 			}
-			share += length / min(m.Every.Mean(), f.written.MeanTimeToFailure(around, m.Every))
+			share += length / f.written.ShortestTimeToFailure(around, m.Every)
 		}
 	}
 	return share

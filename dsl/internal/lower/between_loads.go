@@ -19,10 +19,10 @@ func (l *Graph) CanBeDegraded(t *model.Target) bool {
 func (l *Graph) OutageRate() float64 {
 	const peaksPerSecond = 1.0 / (24 * 60 * 60)
 	faults := peaksPerSecond * float64(len(l.traffic.Weekly))
-	for _, p := range l.sys.Parts {
+	for part, p := range l.sys.Parts {
 		for _, m := range p.Modes {
 			if m.Every != nil {
-				faults += 1 / m.Every.Mean()
+				faults += 1 / l.sys.ShortestTimeToFailure(part, m.Every)
 			}
 		}
 	}

@@ -100,7 +100,7 @@ func (l *Graph) meanFailed(node int) (mean float64) {
 		}
 		for _, m := range l.sys.Parts[part].DeclaredModes() {
 			if m.IsSpontaneous() && m.Repair != nil {
-				mean += (meanOf(m.Detect) + meanElapsed(m)) / m.Every.Mean()
+				mean += (meanOf(m.Detect) + meanElapsed(m)) / l.sys.ShortestTimeToFailure(part, m.Every)
 			} else if m.IsSpontaneous() {
 				mean++
 			}

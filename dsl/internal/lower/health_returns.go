@@ -181,7 +181,7 @@ func (l *Graph) returnDeviations(d watchedPart, w watcher) (all []deviation) {
 			spared:  overlap().served,
 		})
 		// A part cannot fail while it is down, so longer faults are also slightly rarer.
-		rarer := seconds / m.Every.Mean()
+		rarer := seconds / l.sys.ShortestTimeToFailure(d.part, m.Every)
 		add(change > 0, deviation{
 			seconds: faultLength(m),
 			outage:  func(float64) (longer, decided float64) { return rarer * overlap().chance(), rarer },

@@ -43,8 +43,9 @@ func (l *Graph) overlapNeeded(w watcher, d watchedPart) (x overlap) {
 		}
 		mostStopped = max(mostStopped, stops[around])
 		for i, m := range l.sys.Parts[around].DeclaredModes() {
-			x.down += (faultLength(m) + meanReadmission(w.health)) / m.Every.Mean()
-			x.rate += 1 / m.Every.Mean()
+			every := l.sys.ShortestTimeToFailure(around, m.Every)
+			x.down += (faultLength(m) + meanReadmission(w.health)) / every
+			x.rate += 1 / every
 			if l.sys.ShockOf(around, i) != model.None {
 				mostStopped = len(capacities)
 			}

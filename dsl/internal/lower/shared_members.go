@@ -50,7 +50,7 @@ func (l *Graph) canBeDomain(part int, users []int) bool {
 	holds := func(s model.Store) bool { return slices.Contains(s.Parts, part) }
 	returning := 0.0 // the share of the time, at most
 	for _, m := range p.Modes {
-		returning += (p.Health.LongestReadmission() + DetectionDelay(p.Health, p)) / m.Every.Mean()
+		returning += (p.Health.LongestReadmission() + DetectionDelay(p.Health, p)) / l.sys.ShortestTimeToFailure(part, m.Every)
 	}
 	return p.Kind == model.Component && returning <= mostTimeReturning && p.StartNeeds == nil && !slices.ContainsFunc(l.sys.Stores, holds) &&
 		!slices.ContainsFunc(p.Modes, isSpecial) && !slices.ContainsFunc(users, isGroup)

@@ -91,6 +91,7 @@ type faultSource struct {
 	limits      []float64   // see faultLimits
 	busy, rate  float64     // see busyShare
 	up          float64     // the share of time in which it can fail
+	isRenewed   bool        // its rates are only upper bounds
 }
 
 func newDelayCount(sys *model.System, t model.Target, disturbed float64) *delayCount {
@@ -98,9 +99,9 @@ func newDelayCount(sys *model.System, t model.Target, disturbed float64) *delayC
 	c.inWindow, c.edges = serviceWindows(t)
 	limits := faultLimits(sys, t)
 	for _, part := range derive.RelevantParts(sys, []model.Target{t}) {
-		p := &faultSource{index: part, limits: limits[part], up: upShare(sys, part)}
+		p := &faultSource{index: part, limits: limits[part], up: upShare(sys, part), isRenewed: sys.RenewalInterval(part) > 0}
 		p.own, p.struck = splitModes(sys, part)
-		p.busy, p.rate = busyShare(&sys.Parts[part])
+		p.busy, p.rate = busyShare(sys, part)
 		c.busy += p.busy
 		c.rate += p.rate
 		c.parts = append(c.parts, p)
@@ -153,7 +154,7 @@ func (c *delayCount) addSingle(e *DelayError, effects *faultEffects, p *faultSou
 	for _, faults := range []*model.Part{p.own, p.struck} {
 		written, translated := c.known.ratesOver(faults, limit, effects.stops(p.index))
 		lacking := perYear * (written - translated)
-		if faults == p.struck || len(p.limits) > 1 { // anything from none to all of it applies
+		if faults == p.struck || len(p.limits) > 1 || p.isRenewed { // anything from none to all of it applies
 			lacking /= 2
 			e.margin += math.Abs(lacking)
 		} else {

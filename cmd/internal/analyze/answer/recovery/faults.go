@@ -72,27 +72,29 @@ func loadLevels(sys *model.System, t model.Target) (levels []loadLevel) {
 	return levels
 }
 
-// busyShare returns the time that p is failed per second that it is up, but at most 1 for a failure without a repair.
+// busyShare returns the time that a part is failed per second that it is up, but at most 1 for a failure without a repair.
 // It also returns its failures per second that it is up.
-func busyShare(p *model.Part) (busy, rate float64) {
+func busyShare(sys *model.System, part int) (busy, rate float64) {
+	p := &sys.Parts[part]
 	if p.Static != nil {
 		return p.Static.Q, 0
 	}
 	for _, m := range p.Modes {
-		switch {
-		case m.Every == nil || m.Starts != nil:
+		if m.Every == nil || m.Starts != nil {
 			continue
-		case m.Repair == nil:
-			busy++
-		default:
-			for _, s := range stepsOf(m) {
-				busy += s.Lasts.Mean() / m.Every.Mean()
-			}
-			if m.Resync != nil {
-				busy += m.Resync.Mean() / m.Every.Mean()
-			}
 		}
-		rate += 1 / m.Every.Mean()
+		every := sys.ShortestTimeToFailure(part, m.Every)
+		rate += 1 / every
+		if m.Repair == nil {
+			busy++
+			continue
+		}
+		for _, s := range stepsOf(m) {
+			busy += s.Lasts.Mean() / every
+		}
+		if m.Resync != nil {
+			busy += m.Resync.Mean() / every
+		}
 	}
 	return busy, rate
 }
@@ -108,8 +110,8 @@ func upShare(sys *model.System, part int) float64 {
 			up *= p.Static.P
 		case slices.ContainsFunc(p.Modes, isPermanent):
 			return 0
-		default:
-			busy, _ := busyShare(p)
+		case sys.RenewalInterval(i) == 0: // a renewed part may be up nearly always
+			busy, _ := busyShare(sys, i)
 			up /= 1 + busy
 		}
 	}

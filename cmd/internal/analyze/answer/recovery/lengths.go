@@ -72,6 +72,7 @@ func (known faultLengths) remember(calculate func() float64, inputs ...any) floa
 
 // splitModes returns two copies of a part that divide the modes that a health check can rewrite. struck has those in
 // which a shock takes down other parts too, and own has the rest. They have no Declared modes unless the part isChecked.
+// The modes of a renewed part get the highest rates that they may have.
 func splitModes(sys *model.System, part int) (own, struck *model.Part) {
 	p := &sys.Parts[part]
 	hasCrew := slices.ContainsFunc(sys.Crews, func(c model.Crew) bool { return slices.Contains(c.Parts, part) })
@@ -81,6 +82,9 @@ func splitModes(sys *model.System, part int) (own, struck *model.Part) {
 			waits := m.Repair == nil || m.Shift != nil || hasCrew && m.NeedsRepairer()
 			if waits || m.Every == nil || m.Round != nil || m.Starts != nil || m.Kind == model.FailByzantine {
 				continue
+			}
+			if sys.RenewalInterval(part) > 0 {
+				m.Every = dist.Exponential{MeanTime: sys.ShortestTimeToFailure(part, m.Every)}
 			}
 			if k := sys.ShockOf(part, i); k != model.None && len(sys.Shocks[k].Parts) > 1 {
 				shared = append(shared, m)

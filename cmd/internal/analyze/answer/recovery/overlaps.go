@@ -68,12 +68,13 @@ func (c *delayCount) partnersOf(p *faultSource, cuts [][]*faultSource, effects *
 	return partners
 }
 
-// hasPlainFaults reports whether the faults of p have one limit, and so few steps that their tail is quick to integrate.
+// hasPlainFaults reports whether the faults of p have one limit, known rates, and so few steps that their tail is quick
+// to integrate.
 func (p *faultSource) hasPlainFaults() bool {
 	hasManySteps := func(m model.Mode) bool { return len(stepsOf(m)) > 2 || m.Resync != nil }
 	isSilent := func(m model.Mode) bool { return m.Kind == model.FailSilent }
 	return len(p.limits) == 1 && p.limits[0] > 0 && p.own.Modes != nil && !p.own.HasPhases() && p.own.Returns == nil &&
-		!slices.ContainsFunc(p.own.Modes, hasManySteps) && !slices.ContainsFunc(p.own.Declared, isSilent)
+		!p.isRenewed && !slices.ContainsFunc(p.own.Modes, hasManySteps) && !slices.ContainsFunc(p.own.Declared, isSilent)
 }
 
 // addOverlap corrects the outages in which all parts of a cut set are failed.

@@ -241,7 +241,7 @@ func (f *finder) unnoticed(d backend) (edits []model.Edit, down float64) {
 		for _, c := range clausesOf(d.declared) {
 			if text := asSilent(c, m); text != "" && contains(c, m.Pos) {
 				edits = append(edits, replace(c, text))
-				down += m.Repair.Mean() / m.Every.Mean()
+				down += m.Repair.Mean() / f.sys.ShortestTimeToFailure(i, m.Every)
 			}
 		}
 	}
