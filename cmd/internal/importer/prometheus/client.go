@@ -6,16 +6,7 @@
 //
 // A Client contacts only the address that it was given. It uses no proxy, and follows no redirect.
 //
-// # Kinds of traffic
-//
-//   - An uncalled client with "ingress" or "gateway" in its name represents users.
-//   - Unnamed clients of a service with named callers are health checks. They count as users if they exceed both 60
-//     requests a minute and twice the rate of the busiest caller.
-//   - Unnamed clients of a service without named callers are users. Up to 60 requests a minute count as health checks
-//     if the service calls one dependency over 50 times as often, or a gateway over twice as often.
-//   - A message through a broker is no request.
-//   - A call to Istio's PassthroughCluster goes to a service for that host. The IP addresses that pay calls become one
-//     service, pay-passthrough.
+// METHODS.md says which traffic counts as requests.
 package prometheus
 
 import (
