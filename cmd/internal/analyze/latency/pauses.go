@@ -34,9 +34,8 @@ func (t *timer) paused(step int, c choice, g grid, chosen map[int]spread) spread
 func (g grid) hangLeft(pauses []model.Pause, longest float64) spread {
 	cells := make([]float64, g.size())
 	for _, p := range pauses {
-		breaks := dist.Breaks(p.Lasts)
 		for i := 1; i < len(cells) && g.timeOf(i-1) < longest; i++ {
-			time, _ := dist.Integrate(p.Lasts.Survival, g.timeOf(i-1), min(g.timeOf(i), longest), breaks)
+			time := timeBetween(p.Lasts, g.timeOf(i-1), min(g.timeOf(i), longest))
 			if g.roundsUp {
 				cells[i] += time / p.Every
 			} else {
@@ -45,6 +44,19 @@ func (g grid) hangLeft(pauses []model.Pause, longest float64) spread {
 		}
 	}
 	return spread{atoms: at(0, 1).atoms, cells: cells}
+}
+
+// timeBetween returns the mean time that a hang spends between two ages. Over most cells of a grid, its survival function
+// is nearly a straight line. Simpson's rule is then as good as adaptive integration, and far quicker.
+func timeBetween(lasts dist.Law, from, to float64) float64 {
+	const mostDrop = 0.01 // of the survival function, as a share of its value
+	first := lasts.Survival(from)
+	last := lasts.Survival(to)
+	if first-last <= mostDrop*first {
+		return (to - from) * (first + 4*lasts.Survival((from+to)/2) + last) / 6
+	}
+	time, _ := dist.Integrate(lasts.Survival, from, to, dist.Breaks(lasts))
+	return time
 }
 
 // pausedShare returns how many requests outwait a hang, for each request that meets none.
