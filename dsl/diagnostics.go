@@ -59,6 +59,7 @@ const (
 
 // retiredCodes are no longer reported or listed, but users can still find them in their models and saved results.
 var retiredCodes = []Code{
+	{ID: "N238", Title: "A plan does not aim for a share of good windows", Text: "Without `--to`, a plan covers all requirements."},
 	{ID: "N331", Title: "Monthly maintenance is rounded to whole weeks", Text: "It now happens twelve times in 52 weeks."},
 	{ID: "N341", Title: "Other callers see a pool's view of its members", Text: "They no longer do, unless note N342 says so."},
 	{ID: "N344", Title: "Trial requests during a wait for repair are not counted", Text: "nines now counts them."},
