@@ -26,9 +26,11 @@ func homes() []home {
 		return words
 	}
 	body := func(kind string) []string { return slices.Collect(maps.Keys(bodyRules[kind])) }
+	// A domain accepts `capacity` only so that the compiler can say why it has none.
+	domainOptions := slices.DeleteFunc(body("domain"), func(word string) bool { return word == "capacity" })
 	return []home{
 		{keyword: "component", options: append(body("component"), "backup")},
-		{keyword: "domain", options: body("domain")},
+		{keyword: "domain", options: domainOptions},
 		{keyword: "service", options: body("service")},
 		{keyword: "standby", options: starts(&Standby{})},
 		{keyword: "pool", options: starts(&Pool{})},
