@@ -128,5 +128,5 @@ func TestModeledWebhook(t *testing.T) {
 		Ignored:   []topology.Ignored{{Service: "web", Name: "a.example", Why: "rare"}, {Service: "web", Name: "b.example", Why: "rare"}},
 		Questions: []topology.Question{{Kind: topology.UnreadItem, Service: "web", Subject: "a webhook"}},
 	}
-	settledUpdate(t, stored, now, "needs a-example", "[ignored: web] b.example (rare)", "only once or twice")
+	settledUpdate(t, stored, now, "needs a-example", "[ignored: web] b.example (rare)", "only rarely")
 }

@@ -170,7 +170,7 @@ var knownSoftware = func() map[string]Software {
 		cluster-autoscaler external-dns external-secrets karpenter keda keda-metrics-apiserver kyverno
 		metrics-server reloader sealed-secrets-controller velero aws-load-balancer-controller
 		cloudnative-pg strimzi/operator strimzi-cluster-operator elastic-operator eck-operator
-		keda-operator prometheus-operator`)
+		keda-operator prometheus-operator metadata.google.internal`)
 	return all
 }()
 
@@ -222,7 +222,7 @@ func (s *Service) IsDatabase() bool {
 // from its name. Either can be "". If neither is in knownSoftware, it guesses from the suffix:
 //
 //   - The name of known software plus "-operator", such as "redis-operator", is cluster infrastructure.
-//   - The name of known software plus "-exporter" is telemetry.
+//   - The name of known software plus "-exporter" is telemetry, and so is a host of Sentry.
 //   - A service whose name ends in "db" or "database" is a data store with a primary.
 //
 // Anything else gives the zero Software.
@@ -240,7 +240,7 @@ func SoftwareOf(service, image string) Software {
 		if isOperator(name) {
 			return Software{LeftOut: Cluster}
 		}
-		if isExporter(name) {
+		if isExporter(name) || strings.HasSuffix(name, ".sentry.io") {
 			return Software{LeftOut: Telemetry}
 		}
 	}

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/importer/topology"
 	"nines/model"
@@ -13,52 +15,63 @@ import (
 // This file recognizes the receivers of webhooks. As hard dependencies, they would make the downtime grow with the
 // size of the sample. The limits are guesses.
 const (
-	mostWebhookCalls = 2   // to one host, from all services
-	fewestWebhooks   = 10  // hosts that one service calls; fewer may be its payment provider and the like
-	mostListedHosts  = 100 // for one service
+	webhookShare    = 0.01 // of the requests from one origin, that call one host
+	fewWebhookCalls = 2    // to one host; so few count as rare even in a small sample
+	fewestWebhooks  = 10   // hosts that one service calls; fewer may be its payment provider and the like
+	mostListedHosts = 100  // for one service
 )
 
-// findWebhooks returns, by caller, the sorted unknown hosts that get only one or two calls in many requests, if there are
-// many such hosts. The last two arguments are the results of countAnswered.
+// findWebhooks returns, by caller, the sorted unknown hosts that only a tiny share of the requests call, if there are many
+// such hosts. The last two arguments are the results of countAnswered.
 func (s *spanStore) findWebhooks(r *decoder, answered map[uint64]bool, calleeOf map[route]string) map[string][]string {
-	calls := map[string]int{}           // by peer
-	routes := map[route][]*spanRecord{} // with their first calls
+	type use struct {
+		route
+		from origin
+	}
+	calls := map[use]int{}
+	isNeeded := map[string]bool{} // by peer
 	for x := range s.all {
 		if x.hasPeer() && !answered[x.id] {
-			calls[s.names[x.label]]++
 			to := route{caller: s.names[x.service], peer: s.names[x.label]}
-			if x.kind == client && !x.toStore && calls[to.peer] <= mostWebhookCalls {
-				routes[to] = append(routes[to], x)
-			}
+			calls[use{route: to, from: s.requestOf(x).seenBy(s.profiles[x.service]).origin}]++
+			isNeeded[to.peer] = isNeeded[to.peer] || x.kind != client || x.toStore
 		}
 	}
 	for _, set := range r.requests {
 		set.compact()
 	}
-	isInSmallSample := func(x *spanRecord) bool {
-		from := s.requestOf(x).seenBy(s.profiles[x.service]).origin
-		return r.requests[s.names[x.service]].fewest(from, nil) < fewestWebhooks
+	routes := map[route]bool{}
+	for u, n := range calls {
+		requests := r.requests[u.caller].fewest(u.from, nil)
+		isRare := requests >= fewestWebhooks && float64(n) <= max(fewWebhookCalls, webhookShare*float64(requests))
+		isNeeded[u.peer] = isNeeded[u.peer] || !isRare
+		routes[u.route] = true
 	}
 	services := r.tracedServices()
 	hosts := map[string][]string{}
-	for to, spans := range routes {
+	for to := range routes {
 		_, isAnswered := calleeOf[to]
-		isRare := calls[to.peer] <= mostWebhookCalls && to.caller != "" && !slices.ContainsFunc(spans, isInSmallSample)
-		if isRare && !isAnswered && isUnknownHost(to.peer) && services.serviceAt(to.peer, to.caller) == "" {
+		if !isNeeded[to.peer] && !isAnswered && isUnknownHost(to.peer) && services.serviceAt(to.peer, to.caller) == "" {
 			hosts[to.caller] = append(hosts[to.caller], to.peer)
 		}
 	}
-	maps.DeleteFunc(hosts, func(_ string, list []string) bool { return len(list) < fewestWebhooks })
+	maps.DeleteFunc(hosts, func(caller string, list []string) bool { return caller == "" || len(list) < fewestWebhooks })
 	for _, list := range hosts {
 		slices.Sort(list)
 	}
 	return hosts
 }
 
-// isUnknownHost reports whether a peer has a public domain, and is no store or managed service.
+// privateEndings are the usual last labels of private domains.
+var privateEndings = strings.Fields(".consul .corp .home .internal .intranet .lan .local .localdomain .private")
+
+// isUnknownHost reports whether a peer seems to be public, and is no store or managed service. A name with two labels and
+// a long ending may be a Service and its namespace.
 func isUnknownHost(peer string) bool {
-	host := hostOf(peer)
-	return hasPublicDomain(host) && topology.Address{Host: host}.Software() == ""
+	host := foldHost(hostOf(peer))
+	isPrivate := slices.Contains(privateEndings, path.Ext(host)) || hasClusterDomain(host) || isIPOrLocalhost(host)
+	isPublic := !isPrivate && (hasPublicDomain(host) || strings.Count(host, ".") > 1)
+	return isPublic && topology.Address{Host: host}.Software() == ""
 }
 
 // addWebhooks lists the hosts as not modeled, and asks about them once. caller is the long name of their client.
@@ -71,7 +84,7 @@ func (b *topologyBuilder) addWebhooks(caller string, hosts []string) {
 	t.Services[i].External = false
 	account := topology.Account{Topology: t, Service: cmp.Or(b.short[caller], caller)}
 	for _, host := range hosts[:min(len(hosts), mostListedHosts)] {
-		account.Ignore(host, "not modeled, because each gets only one or two calls")
+		account.Ignore(host, "not modeled, because each is rarely called")
 	}
 	if more := len(hosts) - mostListedHosts; more > 0 {
 		account.Ignore(fmt.Sprintf("%d more", more), "too many such hosts to list")
@@ -80,6 +93,6 @@ func (b *topologyBuilder) addWebhooks(caller string, hosts []string) {
 		Kind:    topology.UnreadItem,
 		Service: account.Service,
 		Subject: "the receiver of a webhook",
-		Why:     account.Service + " calls many hosts only once or twice",
+		Why:     account.Service + " calls many hosts, and each only rarely",
 	})
 }

@@ -74,7 +74,7 @@ func TestWebhooks(t *testing.T) {
 		urls = append(urls, "//cart", "//stock.shop.svc", "//files.s3.amazonaws.com")
 		const others = 4
 		for i := range c.hosts {
-			urls = append(urls, fmt.Sprintf("https://hooks%d.example.%s/in", i, []string{"com", "de", "app"}[i%3]))
+			urls = append(urls, fmt.Sprintf("https://hooks%d.example.%s/in", i, []string{"com", "de", "cloud"}[i%3]))
 		}
 		top, _ := Decode(file(withURLs("url.full", urls, requestsTo("shop", "server", fewestWebhooks-1))))
 		calls := len(top.Find("shop").Calls) - others
@@ -84,12 +84,40 @@ func TestWebhooks(t *testing.T) {
 	}
 }
 
+// A larger sample of the same system gives the same dependencies.
+func TestWebhooksInLargerSamples(t *testing.T) {
+	const hosts = 200
+	for _, requests := range []int{hosts / 4, hosts, 10 * hosts} {
+		var spans []string
+		for i := range requests {
+			spans = append(spans, fmt.Sprintf("server a%d 0", i), fmt.Sprintf("client b%d a%[1]d in.shop%d.example.com", i, i%hosts))
+			if i%10 == 0 {
+				spans = append(spans, fmt.Sprintf("client c%d a%[1]d pay.example.com", i))
+			}
+		}
+		top, _ := Decode(file(`{"resourceSpans":[` + resource("shop", spans...) + `]}`))
+		if calls := top.Find("shop").Calls; len(calls) != 1 || calls[0].To != "pay.example.com" || len(top.Questions) != 1 {
+			t.Errorf("%d requests: got %d calls and %v", requests, len(calls), top.Questions)
+		}
+	}
+}
+
+func TestHostsOfTools(t *testing.T) {
+	top, _ := Decode(file(withURLs("http.url", []string{
+		"https://o1.ingest.us.sentry.io/api", "http://metadata.google.internal/token", "https://notsentry.io",
+	})))
+	if calls := top.Find("shop").Calls; len(calls) != 1 || len(top.LeftOut) != 2 {
+		t.Errorf("got %s, without %v", summary(top), top.LeftOut)
+	}
+}
+
 // Hosts stay dependencies if they may be private, or if the sample is too small to show that few requests need them.
 func TestNoWebhooks(t *testing.T) {
 	many := requestsTo("shop", "server", minRequests)
 	for _, c := range []struct{ domain, others string }{
 		{"default", many},
 		{"corp.internal", many},
+		{"corp.lan", many},
 		{"shop.svc.example.com", many},
 		{"example.com", requestsTo("shop", "server", 0)},
 		{"example.com", requestsTo("shop", "server", fewestWebhooks-2)},

@@ -20,7 +20,7 @@ func keepModeledHosts(doc *marked.Model, t *topology.Topology) {
 	for i, q := range t.Questions {
 		isKept := func(host topology.Ignored) bool { return host.Service == q.Service && isModeled(host) }
 		if q.Kind == topology.UnreadItem && slices.ContainsFunc(t.Ignored, isKept) {
-			claim := "requests need some of the many hosts that " + q.Service + " calls only once or twice"
+			claim := "requests need some of the many hosts that " + q.Service + " calls only rarely"
 			t.Questions[i] = outline.CanWait(topology.Assume(q.Service, claim, "delete those hosts from the model."))
 		}
 	}
