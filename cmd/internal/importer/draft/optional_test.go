@@ -100,6 +100,21 @@ func TestOptionalIsCorrected(t *testing.T) {
 	}
 }
 
+// TestOptionalBesideOtherCorrections corrects a dependency and the replicas of its caller in one update.
+func TestOptionalBesideOtherCorrections(t *testing.T) {
+	before := callingOut(topology.Kubernetes, "web", topology.Service{Name: "out", Instances: 1})
+	before.Services[0].Instances = 3
+	for _, correct := range []func(*topology.Service){
+		func(s *topology.Service) { s.OwnDisks = true },
+		func(s *topology.Service) { s.Instances, s.Uncounted = 1, 2 },
+	} {
+		now := callingOut(topology.Kubernetes, "web", topology.Service{Name: "out", Instances: 1, Software: topology.SoftwareOf("", "postfix")})
+		now.Services[0].Instances = 3
+		correct(&now.Services[0])
+		settledUpdate(t, draft.New(before), now, "web now has `optional out`", "web now has 1 replica (was 3)", "!x 3 ")
+	}
+}
+
 // TestOptionalInCloud checks the same rule for Terraform, in a first import and in an update.
 func TestOptionalInCloud(t *testing.T) {
 	calling := func(name, title string) *topology.Cloud {

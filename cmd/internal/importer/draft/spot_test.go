@@ -52,6 +52,31 @@ func TestReferencedPodsStay(t *testing.T) {
 	}
 }
 
+// Pods follow a cluster from Terraform into one zone and out again, unless the user has placed them.
+func TestPodsInShrinkingCluster(t *testing.T) {
+	cluster := func(zones int) *topology.Cloud {
+		return shopCloud(func(web, _ *topology.Part, _ *topology.Cloud) {
+			web.Kind = topology.ClusterNodes
+			web.Zones = zones
+		})
+	}
+	pods := inCluster(topology.Service{Name: "cart", Instances: 2, Detect: 30})
+	text := draft.NewCloud(cluster(3))
+	for _, zones := range []int{3, 1, 3, 1} {
+		text, _ = draft.Update(mustUpdateCloud(t, text, cluster(zones)), pods)
+		wantSettled(t, text, pods)
+		fresh, _ := draft.Update(draft.NewCloud(cluster(zones)), pods)
+		got, want := unavailabilities(t, text)["cart"], unavailabilities(t, fresh)["cart"]
+		if got < want*0.999 || got > want*1.001 || strings.Contains(string(text), "runs pod x 2 in zone[1]") != (zones == 1) {
+			t.Errorf("%d zones: got %v, want %v, for\n%s", zones, got, want, text)
+		}
+	}
+	text, _ = draft.Update(editedModel(t, text, "runs pod x 2 in zone[1]", "runs pod x 2"), pods)
+	if strings.Contains(string(text), "runs pod x 2 in") {
+		t.Errorf("the edit is undone in\n%s", text)
+	}
+}
+
 // Pods follow the nodes of a cluster from Terraform, unless they avoid spot capacity.
 func TestPodsInSpotCluster(t *testing.T) {
 	cluster := func(isSpot bool) *topology.Cloud {
