@@ -75,6 +75,12 @@ func TestDataOnNode(t *testing.T) {
 		{"Deployment", "web", "hostPath: {path: /srv}", "mountPath: /data", "nodeName: n1,", "", false},
 		{"Deployment", "web", "hostPath: {path: /srv/web}", "mountPath: /app/logs", "", "", false},
 		{"Deployment", "web", "hostPath: {path: /srv/logs/web}", "mountPath: /out", "", "", false},
+		{"Deployment", "web", "hostPath: {path: /tmp/cache}", "mountPath: /work", "", "", false},
+		{"Deployment", "web", "hostPath: {path: /mnt/ssd}", "mountPath: /app/cache", "", "", false},
+		{"Deployment", "web", "hostPath: {path: /var/dumps}", "mountPath: /out", "", "", false},
+		{"Deployment", "redis", "hostPath: {path: /srv/cache}", "mountPath: /data", "", "", true},
+		{"StatefulSet", "postgres", "hostPath: {path: /srv/db}", "mountPath: /data", "", "", true},
+		{"Deployment", "web", "hostPath: {path: /usr/local/share/ca-certificates}", "mountPath: /trust", "", "", false},
 		{"Deployment", "postgres", "hostPath: {path: /usr/share/zoneinfo/UTC}", "mountPath: /etc/localtime", "", "", false},
 		{"Deployment", "postgres", claim, "mountPath: /data", "", "storageClassName: manual", true},
 		{"Deployment", "postgres", claim, "mountPath: /data", "", "volumeName: pv", true},
@@ -83,6 +89,30 @@ func TestDataOnNode(t *testing.T) {
 		text := manifest(c.kind, "a", "", c.pod+"volumes: [{name: v, "+c.volume+"}],", "volumeMounts: [{name: v, "+c.mount+"}],")
 		if s, _ := serviceIn(t, running(c.image, text)+fmt.Sprintf(shared, c.claim), "a"); s.Zonal != c.want || s.Stateful != c.want {
 			t.Errorf("%+v: got %+v", c, s)
+		}
+	}
+}
+
+// Several pods of a Deployment count as stateless unless they run a store. A folder that may hold data gets a question.
+func TestReplicasWithHostPath(t *testing.T) {
+	for _, c := range []struct {
+		kind, image, folder string
+		isTied, asks        bool
+	}{
+		{kind: "Deployment", image: "web", folder: "/srv/files", asks: true},
+		{kind: "Deployment", image: "web", folder: "/srv/cache"},
+		{kind: "Deployment", image: "minio", folder: "/srv/files", isTied: true},
+		{kind: "StatefulSet", image: "web", folder: "/srv/files", isTied: true},
+	} {
+		text := manifest(c.kind, "a", "replicas: 3,",
+			"volumes: [{name: v, hostPath: {path: "+c.folder+"}}],", "volumeMounts: [{name: v, mountPath: /data}],")
+		s, claims := serviceIn(t, running(c.image, text), "a")
+		if s.Zonal != c.isTied || s.Stateful != c.isTied || strings.Contains(claims, "hostPath") != c.asks || !c.isTied && s.Instances != 3 {
+			t.Errorf("%+v: got %+v and %q", c, s, claims)
+		}
+		one, _ := serviceIn(t, running(c.image, strings.Replace(text, "replicas: 3", "replicas: 1", 1)), "a")
+		if one.Zonal && one.Setting != nil {
+			t.Errorf("%+v: one pod with data gets the fix %q", c, one.Setting.Text)
 		}
 	}
 }
@@ -143,6 +173,7 @@ func TestProxyOfRoute(t *testing.T) {
 	const selecting = "--- {apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: door, namespace: edge}, " +
 		"spec: {selector: {istio: public}}}\n"
 	public := strings.Replace(proxy("a", "auto"), "labels: {", "labels: {istio: public, ", 1)
+	elsewhere := strings.Replace(route, "{name: door}", "{name: door, namespace: edge}", 1)
 	eastWest := proxy("istio-eastwestgateway", "auto")
 	for text, want := range map[string]string{
 		public + eastWest + selecting + istio:                                                    "a",
@@ -153,11 +184,16 @@ func TestProxyOfRoute(t *testing.T) {
 		onNodePort(proxy("a", "traefik")) + ingress:            "",
 		onNodePort(both) + ingress:                             "b",
 
+		proxy("a", "traefik") + elsewhere:             "a?",
+		onNodePort(proxy("a", "traefik")) + elsewhere: "",
+		onNodePort(proxy("a", "traefik")) + route:     "a?",
+		owned + elsewhere:                             "a",
+
 		both + gateway("traefik"):                      "a",
 		both + gateway("public") + class:               "b",
 		both + gateway("gke-l7-rilb"):                  "",
 		both + route:                                   "a? b?",
-		proxy("a", "traefik") + route:                  "a",
+		proxy("a", "traefik") + route:                  "a?",
 		proxy("a", "ingress-nginx/controller") + route: "",
 		proxy("a", "nginx") + gateway("nginx"):         "",
 		owned + gateway("any"):                         "a",
@@ -223,6 +259,9 @@ func TestSpares(t *testing.T) {
 		{routes("{route: [{v1, weight: 90}, {v2, weight: 10}]}"), 3, 0, 2},
 		{routes("{route: [{v1, weight: 50}, {v2, weight: 50}]}"), 2, 0, 3},
 		{routes("{match: [{headers: {user: {exact: me}}}], route: [{v2}]}, {route: [{v1}]}"), 3, 0, 2},
+		{routes("{match: [{queryParams: {beta: {exact: me}}}], route: [{v2}]}, {route: [{v1}]}"), 3, 0, 2},
+		{routes("{match: [{sourceLabels: {app: tester}}, {sourceNamespace: test}], route: [{v2}]}, {route: [{v1}]}"), 3, 0, 2},
+		{routes("{match: [{sourceLabels: {app: tester}}, {uri: {prefix: /new}}], route: [{v2}]}, {route: [{v1}]}"), 2, 0, 3},
 		{routes("{match: [{uri: {prefix: /new}}], route: [{v2}]}, {route: [{v1}]}"), 2, 0, 3},
 		{local("internalTrafficPolicy: Cluster"), 3, 0, 0},
 		{local("internalTrafficPolicy: Local"), 1, 0, 2},

@@ -99,10 +99,13 @@ func (d *decoder) subsetSizes() map[subset]int {
 }
 
 // mainDestinations returns the destinations with the highest weight in a route. The others are canaries, and so are all
-// those of a route that only matches certain headers.
+// those of a route that only matches certain headers, queries or callers.
 func mainDestinations(route *yaml.Node) (destinations []*yaml.Node) {
 	matches := tryGet(route, "match").Items()
-	if len(matches) > 0 && !slices.ContainsFunc(matches, func(m *yaml.Node) bool { return tryGet(m, "headers") == nil }) {
+	isGeneral := func(m *yaml.Node) bool {
+		return cmp.Or(tryGet(m, "headers"), tryGet(m, "queryParams"), tryGet(m, "sourceLabels"), tryGet(m, "sourceNamespace")) == nil
+	}
+	if len(matches) > 0 && !slices.ContainsFunc(matches, isGeneral) {
 		return nil
 	}
 	highest := 0

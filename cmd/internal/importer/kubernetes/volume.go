@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/importer/topology"
 	"nines/cmd/internal/importer/yaml"
 	"nines/model"
 )
@@ -28,7 +29,26 @@ func (d *decoder) hasDisk(w *workload) bool {
 // isTiedByHostPath reports whether only a hostPath volume ties the pods of w to their nodes. The files of a DaemonSet are
 // about its own node, unless it is a store.
 func (w *workload) isTiedByHostPath() bool {
-	return w.node() == "" && (!w.isDaemonSet() || w.software.Store) && w.hasDataOnNode()
+	return w.node() == "" && (!w.isDaemonSet() || w.software.Store) && !w.seemsStateless() && w.hasDataOnNode()
+}
+
+// seemsStateless reports whether w is a Deployment of several pods that run no known store. Such pods can start on any
+// node, and would then see different files in a hostPath.
+func (w *workload) seemsStateless() bool {
+	return w.kind == "Deployment" && w.instances > 1 && !w.software.Store
+}
+
+// askAboutHostPaths asks about the pools that can write to a hostPath, but count as stateless.
+func (d *decoder) askAboutHostPaths() {
+	mayHaveData := func(w *workload) bool { return w.node() == "" && w.seemsStateless() && w.hasDataOnNode() }
+	for _, p := range d.pools {
+		if !p.leftOut && !p.Zonal && slices.ContainsFunc(p.workloads, mayHaveData) {
+			q := topology.Assume(p.Name, "the pods of "+p.Name+" work on any node, although they can write to a hostPath",
+				"add `fails every node repair 30m` to it for the node with the data, and `fails every 3y repair 2h` for its zone.")
+			q.CanWait = true
+			d.topology.Questions = append(d.topology.Questions, q)
+		}
+	}
 }
 
 // findVolumes indexes the PersistentVolumes by what a claim can find them by: their own name, the claim that they are
@@ -89,10 +109,14 @@ func (d *decoder) isForOneNode(claim *yaml.Node) bool {
 
 // systemFolders are the folders of a node that hold no application's data.
 var systemFolders = strings.Fields(`/bin /boot /dev /etc /lib /proc /run /sys /usr/bin /usr/lib /usr/local/bin /usr/src
-	/usr/share/ca-certificates /usr/share/zoneinfo /var/lib/containerd /var/lib/docker /var/lib/kubelet /var/log /var/run`)
+	/usr/local/share/ca-certificates /usr/share/ca-certificates /usr/share/zoneinfo
+	/var/lib/containerd /var/lib/docker /var/lib/kubelet /var/log /var/run`)
 
 // scratchFolders are the folders of a container whose files an application can lose, unless it is a store.
-var scratchFolders = strings.Fields("/tmp /var/cache /var/crash /var/tmp")
+var scratchFolders = strings.Fields("/tmp /var/crash /var/tmp")
+
+// scratchNames are the names of such folders, in a container or on a node.
+var scratchNames = strings.Fields("cache dumps log logs")
 
 // isInAny reports whether a folder is one of some others, or inside one.
 func isInAny(folder string, others []string) bool {
@@ -101,16 +125,16 @@ func isInAny(folder string, others []string) bool {
 
 // hasDataOnNode reports whether a container of w can write data to a folder of its node through a hostPath volume.
 func (w *workload) hasDataOnNode() bool {
-	isForLogs := func(folder string) bool { // The log of a store, such as Kafka, can be its data.
-		names := strings.Split(folder, "/")
-		return !w.software.Store && (slices.Contains(names, "log") || slices.Contains(names, "logs"))
+	hasScratchName := func(folder string) bool { // The log of a store, such as Kafka, can be its data.
+		isScratch := func(name string) bool { return slices.Contains(scratchNames, name) }
+		return !w.software.Store && slices.ContainsFunc(strings.Split(folder, "/"), isScratch)
 	}
 	isWritten := map[string]bool{} // by the name of the volume
 	for _, c := range w.podSpec.Get("containers").Items() {
 		for _, mount := range c.Get("volumeMounts").Items() {
 			folder := mount.Get("mountPath").Text()
 			isScratch := !w.software.Store && isInAny(folder, scratchFolders)
-			if mount.Get("readOnly").Text() != "true" && !isForLogs(folder) && !isScratch {
+			if mount.Get("readOnly").Text() != "true" && !hasScratchName(folder) && !isScratch {
 				isWritten[mount.Get("name").Text()] = true
 			}
 		}
@@ -119,6 +143,6 @@ func (w *workload) hasDataOnNode() bool {
 		folder := path.Clean(volume.Get("hostPath", "path").Text())
 		isSystem := folder == "/" || isInAny(folder, systemFolders)
 		isDevice := slices.Contains([]string{"Socket", "CharDevice"}, volume.Get("hostPath", "type").Text())
-		return volume.Get("hostPath") != nil && isWritten[volume.Get("name").Text()] && !isSystem && !isDevice && !isForLogs(folder)
+		return volume.Get("hostPath") != nil && isWritten[volume.Get("name").Text()] && !isSystem && !isDevice && !hasScratchName(folder)
 	})
 }
