@@ -221,7 +221,7 @@ func TestDoubtfulEnds(t *testing.T) {
 	}
 }
 
-// Counts per interval get no warning, even if the load rises. Their running totals get one, also after a restart.
+// Counts per interval get no warning, even if the load rises. Their running totals get an objection, also after a restart.
 func TestRunningTotals(t *testing.T) {
 	const rows = 40
 	for seed := range uint64(30) {
@@ -241,8 +241,31 @@ func TestRunningTotals(t *testing.T) {
 		}
 		for want, counts := range [][rows][2]int{plain, running} {
 			text := countTable("total,failed", 0, rows, func(k, _ int) string { return fmt.Sprint(counts[k][0], ",", counts[k][1]) })
-			if s, problems := ReadSeries("sli.csv", text, Reading{}); s == nil || len(problems) != want {
-				t.Errorf("%s\ngot %v, want %d warnings", text, problems, want)
+			if s, problems := ReadSeries("sli.csv", text, Reading{}); s == nil && want == 0 || len(problems) != want {
+				t.Errorf("%s\ngot %v, want %d objections", text, problems, want)
+			}
+		}
+	}
+}
+
+// Only counts that no rising load explains are refused, and a column of ends makes nines read them.
+func TestRefusedRunningTotals(t *testing.T) {
+	for name, c := range map[string]struct {
+		failed func(k int) int
+		code   string
+	}{
+		"counter after an outage": {func(k int) int { return 70 * min(k, 3) }, "E154"},
+		"steady growth":           {func(k int) int { return 5 + 2*k }, "W150"},
+		"load beyond a capacity":  {func(k int) int { return 100 * max(k-20, 0) }, "W150"},
+		"one failing probe":       {func(int) int { return 1 }, "W150"},
+	} {
+		for end, want := range map[string]string{"other": c.code, "end": "W150"} {
+			text := countTable("total,failed,"+end, 0, 30, func(k, start int) string {
+				return fmt.Sprint(100*(k+1), ",", c.failed(k), ",", start+10)
+			})
+			s, problems := ReadSeries("sli.csv", text, Reading{})
+			if len(problems) != 1 || problems[0].Code != want || (s == nil) != (want == "E154") {
+				t.Errorf("%s, with the column %s: got %v, want %s", name, end, problems, want)
 			}
 		}
 	}
