@@ -73,6 +73,17 @@ func (s *System) MeanTimeToFailure(part int, life dist.Law) float64 {
 	return min(working/life.CDF(interval), mostLifeGain*life.Mean())
 }
 
+// WithConstantRates returns a copy of a part whose lives are exponential, with the means that MeanTimeToFailure estimates.
+func (s *System) WithConstantRates(part int) *Part {
+	p := s.Parts[part]
+	p.Modes = slices.Clone(p.Modes)
+	for i, m := range p.Modes {
+		p.Modes[i].Every = dist.Exponential{MeanTime: s.MeanTimeToFailure(part, m.Every)}
+	}
+	p.Automaton = NewAutomaton(p.Modes)
+	return &p
+}
+
 // RenewalMargin is the factor by which the estimate of MeanTimeToFailure is taken to be wrong at most. Renewals follow the
 // calendar and not the age, which matters for a part that often fails between two of them.
 const RenewalMargin = 2

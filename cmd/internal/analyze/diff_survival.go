@@ -2,13 +2,13 @@ package analyze
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
 	"nines/model"
-	"nines/model/dist"
 )
 
 // This file compares two versions of a model that both miss a `survives` requirement. A breaking set is a set of
@@ -22,9 +22,9 @@ func compareSurvival(ctx context.Context, was, is side) judge.Trend {
 	if !knownBefore || !knownAfter {
 		return judge.Unclear
 	}
-	margin := 1.0
-	if !maps.Equal(a.estimates, b.estimates) {
-		margin = model.RenewalMargin
+	margin := 1.0 // With the same lives and schedules, the errors of the estimates cancel.
+	if !maps.Equal(a.renewals, b.renewals) {
+		margin = max(a.margin, b.margin)
 	}
 	switch {
 	case survivesLess(a, b.withRisksTimes(1/margin)):
@@ -54,6 +54,9 @@ func survivesLess(a, b breakingSets) bool {
 	return isLikelier || b.all.Ways.Cmp(a.all.Ways) > 0
 }
 
+// anyFactor is the margin of an estimate that says nothing.
+const anyFactor = 1e100
+
 // breakingSets describes the minimal breaking sets of a requirement.
 type breakingSets struct {
 	all         model.Verdict
@@ -62,7 +65,8 @@ type breakingSets struct {
 	othersRisk  float64 // the same for the other sets, if isComplete
 	isComplete  bool
 
-	estimates map[string]float64 // by name: the probabilities of the members that maintenance renews
+	renewals map[string]string // by the name of a renewed member: a fingerprint of its lives and schedules
+	margin   float64           // the factor by which the risks of these members may be wrong
 }
 
 func (s breakingSets) withRisksTimes(factor float64) breakingSets {
@@ -71,19 +75,27 @@ func (s breakingSets) withRisksTimes(factor float64) breakingSets {
 	return s
 }
 
-// addMember returns the probability that a part is down by itself, and records it if it is only an estimate.
+// addMember returns the probability that a part is down by itself, which is an estimate if the part is renewed.
 func (s *breakingSets) addMember(sys *model.System, part int) float64 {
-	p := sys.Parts[part]
+	p := &sys.Parts[part]
 	if sys.RenewalInterval(part) == 0 {
-		return answer.OwnUnavailability(&p)
+		return answer.OwnUnavailability(p)
 	}
-	p.Modes = slices.Clone(p.Modes)
-	for i, m := range p.Modes {
-		p.Modes[i].Every = dist.Exponential{MeanTime: sys.MeanTimeToFailure(part, m.Every)}
+	var facts []any
+	for _, m := range sys.Maintenances {
+		if slices.Contains(sys.Renewed(&m), part) {
+			facts = append(facts, [2]float64{m.Every, m.First})
+		}
 	}
-	p.Automaton = model.NewAutomaton(p.Modes)
-	s.estimates[p.Name] = answer.OwnUnavailability(&p)
-	return s.estimates[p.Name]
+	s.margin = max(s.margin, model.RenewalMargin)
+	if hasUnevenGaps := len(facts) > 1; hasUnevenGaps {
+		s.margin = anyFactor
+	}
+	for _, m := range p.Modes {
+		facts = append(facts, m.Every)
+	}
+	s.renewals[p.Name] = fmt.Sprintf("%#v", facts)
+	return answer.OwnUnavailability(sys.WithConstantRates(part))
 }
 
 // breakingSets finds the breaking sets of the requirement of s, and reports whether they could be counted. A verdict
@@ -92,7 +104,7 @@ func (s side) breakingSets(ctx context.Context) (sets breakingSets, known bool) 
 	sys := s.analyzer.System
 	q := s.verdict.Requirement
 	parts := slices.Clone(q.Survives.Parts)
-	sets.estimates = map[string]float64{}
+	sets.renewals = map[string]string{}
 	partNamed := map[string]int{}
 	for _, part := range parts {
 		partNamed[sys.Parts[part].Name] = part

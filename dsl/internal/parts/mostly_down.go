@@ -53,15 +53,19 @@ func (b *Builder) WarnIfMostlyDown() {
 	}
 }
 
-// isMadeRare reports whether renewals keep a part with the failure f working for longer than f lasts.
-func (b *Builder) isMadeRare(f longFault) bool {
+// isMadeRare reports whether renewals keep all parts with the failure f working for longer than f lasts.
+func (b *Builder) isMadeRare(f longFault) (isRare bool) {
 	isSame := func(m model.Mode) bool { return m.Pos == f.mode.Pos }
 	for part, p := range b.Sys.Parts {
-		if slices.ContainsFunc(p.Modes, isSame) && b.Sys.MeanTimeToFailure(part, f.mode.Every) > f.down {
-			return true
+		if !slices.ContainsFunc(p.Modes, isSame) {
+			continue
 		}
+		if b.Sys.MeanTimeToFailure(part, f.mode.Every) <= f.down {
+			return false
+		}
+		isRare = true
 	}
-	return false
+	return isRare
 }
 
 // monthsOrCheck begins the help for a time to failure that is too short. It offers months if f has the unit `m`.

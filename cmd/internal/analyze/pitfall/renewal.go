@@ -42,7 +42,7 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 			quantity.Literal(interval), quantity.Literal(work), declaredName(p))
 		isWhole := func(part int) bool { return sys.Parts[part].Kind != model.Component }
 		if !slices.ContainsFunc(m.Takes, isWhole) {
-			help = "If each round restarts or replaces it, add `renews` to the maintenance. " + help
+			help = "If each round restarts or replaces it, add `renews` after the times of the maintenance. " + help
 		}
 		return &model.Diagnostic{
 			Code: "N327",
