@@ -37,6 +37,17 @@ func TestPlannedInGroups(t *testing.T) {
 	}
 }
 
+// TestPlannedInLumpedCells has so many pairs in one maintenance that each gets its own lumped chain. A pair is down if
+// one member fails during the turn of the other, and stays down until the turn or the repair ends.
+func TestPlannedInLumpedCells(t *testing.T) {
+	results := byName(t, `component pg { fails every 1000h repair 1h }
+		pool a { pg x 2 }  pool b { pg x 2 }  pool c { pg x 2 }  pool d { pg x 2 }
+		maintenance m { takes a, b, c, d every 1000h for 1h announced }
+		system s = a and b and c and d`, analytic.Options{LongRun: true})
+	const turns, failuresPerTurn, overlap = 8 * model.Year / (1000 * 3600), 0.001, 1800
+	measure(t, results["s"], model.Planned, turns*failuresPerTurn*overlap, 0.01)
+}
+
 // TestPlannedOutOfWork checks that a model with announced maintenance gives results or markov.ErrWork under every work
 // limit.
 func TestPlannedOutOfWork(t *testing.T) {
