@@ -2,6 +2,7 @@ package analyze
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -239,26 +240,30 @@ func TestChangeOfUnknownStarts(t *testing.T) {
 	}
 }
 
-// TestSpareBehindMaintenance has a grid that is out for 24.7 h a year, in which 5 % of the starts fail.
+// gridDowntime is the seconds per year for a repair of 3 h every 10 years, and maintenance of 2 h every 30 days.
+const gridDowntime = (3.0/10 + 2*365.0/30) * 3600
+
+// TestSpareBehindMaintenance has a spare that fails to start in 5 % of the grid's outages.
 func TestSpareBehindMaintenance(t *testing.T) {
 	v := checkOf(t, `component grid { fails every 10y repair 3h  maintenance every 30d for 2h }
 		component diesel { fails to start 5% }
 		service generator { needs diesel }
 		service hall { needs grid else generator }
 		require hall.downtime <= 30m/y`, CheckOptions{})[0]
-	if v.Status != model.Undecided || v.Value.High < 1.2*3600 {
+	if v.Status != model.Fail || math.Abs(v.Value.Value/(0.05*gridDowntime)-1) > 1e-3 {
 		t.Errorf("got %s with %+v", v.Status, v.Value)
 	}
 }
 
-// TestNestedChoiceBehindMaintenance has two spares, neither of which starts in 1 % of the grid's 24.7 h.
+// TestNestedChoiceBehindMaintenance has two spares, neither of which starts in 1 % of the grid's outages.
 func TestNestedChoiceBehindMaintenance(t *testing.T) {
 	const text = `component grid { fails every 10y repair 3h  maintenance every 30d for 2h }
 		component a, b { fails to start 10%% }
 		service hall { needs %s }
 		require hall.downtime <= 5m/y`
 	for _, choice := range []string{"grid or any of a x 2", "grid else a else b"} {
-		if v := checkOf(t, fmt.Sprintf(text, choice), CheckOptions{})[0]; v.Status != model.Undecided || v.Value.High < 14.8*60 {
+		v := checkOf(t, fmt.Sprintf(text, choice), CheckOptions{})[0]
+		if v.Status != model.Fail || math.Abs(v.Value.Value/(0.01*gridDowntime)-1) > 1e-3 {
 			t.Errorf("%s: got %s with %+v", choice, v.Status, v.Value)
 		}
 	}

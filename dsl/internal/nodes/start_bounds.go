@@ -37,9 +37,9 @@ func (b *Builder) BoundStarts() {
 	for _, leaf := range slices.Sorted(maps.Keys(b.spareTriggers)) {
 		t := b.spareTriggers[leaf]
 		failsPartly := func() bool { return t.hasGate && !b.Sys.HasSingleOutcome(t.idle) }
-		// The standby that starts the spare takes no risk for a planned handover, but a gate plans nothing.
+		// A standby takes no risk for a planned handover, but a gate plans nothing. One trigger cannot do both.
 		isMaintained := func() bool {
-			return (t.hasGate || t.isFlattened) && slices.ContainsFunc(b.Sys.Around(t.idle), isWork)
+			return t.hasGate && t.hasStandby && slices.ContainsFunc(b.Sys.Around(t.idle), isWork)
 		}
 		if !t.isUnsure && !failsPartly() && !isMaintained() && !(t.isOnce && b.hasFailure(t.idle, isRepaired)) {
 			continue
@@ -71,7 +71,7 @@ func (b *Builder) BoundStarts() {
 		for i := range b.Sys.Nodes {
 			if n := &b.Sys.Nodes[i]; n.Kind == model.Leaf && n.Part == part {
 				n.Part = len(b.Sys.Parts) - 1
-			} else if !t.isUnsure && !t.isFlattened && n.Kind == model.Standby && n.Children[0] == t.idle { // It has nothing left to start.
+			} else if !t.isUnsure && n.Kind == model.Standby && n.Children[0] == t.idle { // It has nothing left to start.
 				*n = model.NewNode(model.Series)
 			}
 		}

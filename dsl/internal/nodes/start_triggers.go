@@ -17,7 +17,6 @@ type trigger struct {
 	hasGate    bool // a gate falls back for single requests, so idle must serve all requests or none
 	hasStandby bool // a standby fails over to the node
 
-	isFlattened bool      // the spare has moved from a nested choice into the standby idle
 	isOnce      bool      // the spare gets one attempt, which is right while nothing below idle is repaired
 	sharedCause model.Pos // set if the spare fails to start together with others
 }
