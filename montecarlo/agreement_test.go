@@ -28,7 +28,7 @@ func TestAgreement(t *testing.T) {
 			opts.Runs = modeltest.Sample(6, 20) // each run of these models is slow
 		case "maintenance.nines", "active-passive.nines":
 			opts.Runs = modeltest.Sample(6, 200)
-		case "disaster-recovery.nines", "kafka-repairs.nines", "write-buffer.nines":
+		case "disaster-recovery.nines", "kafka-repairs.nines", "nightly-restarts.nines", "write-buffer.nines":
 			continue // only the simulator can answer these
 		}
 		text, err := os.ReadFile(file)

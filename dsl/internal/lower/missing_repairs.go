@@ -81,8 +81,14 @@ func (l *Graph) AssumeRepairs() {
 	}
 }
 
-// assumeRepair replaces the availability of p with failures that last the given seconds on average.
+// assumeRepair is like GiveRepair, but marks the time as assumed.
 func assumeRepair(p *model.Part, seconds float64) {
+	GiveRepair(p, seconds)
+	p.AssumedRepair = true
+}
+
+// GiveRepair replaces the availability of p with failures that last the given seconds on average.
+func GiveRepair(p *model.Part, seconds float64) {
 	p.Modes = []model.Mode{{
 		Kind:   model.FailStop,
 		Every:  dist.Exponential{MeanTime: seconds * p.Static.P / p.Static.Q},
@@ -92,7 +98,6 @@ func assumeRepair(p *model.Part, seconds float64) {
 	}}
 	p.Automaton = model.NewAutomaton(p.Modes)
 	p.Static = nil
-	p.AssumedRepair = true
 }
 
 // NoteAssumedRepairs adds a note for each declaration with an assumed repair time.

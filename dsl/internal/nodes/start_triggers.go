@@ -198,6 +198,11 @@ func (s *starter) failBack(n *model.Node) bool {
 	if skipsSpares := n.Waiting.CanFailUnaided() && len(n.Children) > active+1; skipsSpares || HasDetector(n) {
 		return false
 	}
+	if !n.Waiting.Returns {
+		s.ReportAt("N305", n.Pos, "`%s` fails back to `%s` as soon as it can, because its spare has a component with `fails to start`.",
+			model.Unindexed(n.Name), model.Unindexed(s.Sys.NameOf(n.Children[0]))).
+			Help("Add `returns` to confirm this. If it does not fail back, replace `fails to start` with `succeeds` in the standby.")
+	}
 	n.Waiting.Returns = true
 	return true
 }
