@@ -251,3 +251,16 @@ func TestUndetectedTimeInOverlap(t *testing.T) {
 		service s { needs api or db }`
 	checkRecovered(t, answer.Limited, text, 45, 1-0.5*math.Exp(-45.0/60), 1e-4, 0.05)
 }
+
+// Renewals make the faults of a pod 35 times as rare as its mean life suggests, and so the correction of their lengths. An
+// outage is the repair and the readmission, which are uniform from 240 to 360 s and from 120 to 150 s.
+func TestRecoveriesOfRenewedMembers(t *testing.T) {
+	const text = `
+		component pod {
+			fails every weibull(shape 3, mean 5d) repair uniform(4m, 6m)
+			maintenance every 1d for 1s announced renews
+		}
+		service s { runs pod x 1 ` + checked + ` }`
+	checkRecovered(t, answer.Limited, text, 380, 20.0*20/2/(120*30), 0, 0.2)
+	checkRecovered(t, answer.Limited, text, 500, 1-10.0*10/2/(120*30), 0, 0.2)
+}
