@@ -22,3 +22,13 @@ func TestRenewsAsOptionOrName(t *testing.T) {
 		}
 	}
 }
+
+// A word that resembles "renews" can describe the work, but one that resembles another option is a mistake.
+func TestLabelsThatResembleOptions(t *testing.T) {
+	for label, isValid := range map[string]bool{"renewal": true, "reviews": true, "roling": false, "anounced": false} {
+		_, errs := Parse("f", []byte("component c { maintenance "+label+" every 500h for 2h }"))
+		if (errs == nil) != isValid {
+			t.Errorf("%s: got %v", label, errs)
+		}
+	}
+}
