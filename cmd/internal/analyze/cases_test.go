@@ -269,6 +269,22 @@ func TestNestedChoiceBehindMaintenance(t *testing.T) {
 	}
 }
 
+// A direct spare is sure to start for maintenance, also if other choices have the same primary.
+func TestDirectSpareOfSharedPrimary(t *testing.T) {
+	const text = `component grid { fails every 1y repair 3h  maintenance every 30d for 2h }
+		component a, b { fails to start 10% }
+		service hall { needs grid else a }
+		require hall.downtime <= 1h/y
+		`
+	alone := checkOf(t, text, CheckOptions{})[0].Value.Value
+	for _, other := range []string{"grid else b", "grid else a else b"} {
+		v := checkOf(t, text+"service shed { needs "+other+" }", CheckOptions{})[0]
+		if v.Status != model.Pass || math.Abs(v.Value.Value/alone-1) > 1e-3 {
+			t.Errorf("beside %s: got %s with %+v, want %g", other, v.Status, v.Value, alone)
+		}
+	}
+}
+
 // TestAllCommandsHaveOneRange checks that the range of a share of windows does not depend on who asks.
 func TestAllCommandsHaveOneRange(t *testing.T) {
 	const text = `domain site { availability 99.9% }
