@@ -262,6 +262,7 @@ func TestSpares(t *testing.T) {
 		{routes("{match: [{queryParams: {beta: {exact: me}}}], route: [{v2}]}, {route: [{v1}]}"), 3, 0, 2},
 		{routes("{match: [{sourceLabels: {app: tester}}, {sourceNamespace: test}], route: [{v2}]}, {route: [{v1}]}"), 3, 0, 2},
 		{routes("{match: [{sourceLabels: {app: tester}}, {uri: {prefix: /new}}], route: [{v2}]}, {route: [{v1}]}"), 2, 0, 3},
+		{routes("{match: [{sourceLabels: {app: web}}], route: [{v2}]}"), 2, 0, 3},
 		{routes("{match: [{uri: {prefix: /new}}], route: [{v2}]}, {route: [{v1}]}"), 2, 0, 3},
 		{local("internalTrafficPolicy: Cluster"), 3, 0, 0},
 		{local("internalTrafficPolicy: Local"), 1, 0, 2},

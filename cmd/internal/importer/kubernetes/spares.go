@@ -57,7 +57,7 @@ func (d *decoder) readSubsets() {
 	subsets := d.subsetSizes()
 	for _, o := range d.objectsOf("VirtualService") {
 		for _, protocol := range []string{"http", "tls", "tcp"} {
-			for _, route := range tryGet(o.Node, "spec", protocol).Items() {
+			for _, route := range mainRoutes(tryGet(o.Node, "spec", protocol).Items()) {
 				for _, to := range mainDestinations(route) {
 					for _, p := range d.resolve(tryGet(to, "host").Text(), o.namespace) {
 						if pods := subsets[subset{pool: p, name: tryGet(to, "subset").Text()}]; pods > 0 {
@@ -98,16 +98,24 @@ func (d *decoder) subsetSizes() map[subset]int {
 	return sizes
 }
 
-// mainDestinations returns the destinations with the highest weight in a route. The others are canaries, and so are all
-// those of a route that only matches certain headers, queries or callers.
-func mainDestinations(route *yaml.Node) (destinations []*yaml.Node) {
-	matches := tryGet(route, "match").Items()
+// mainRoutes leaves out the routes that only match certain headers, queries or callers, because they lead to canaries. If
+// all routes are like that, the requests must take one of them.
+func mainRoutes(routes []*yaml.Node) []*yaml.Node {
 	isGeneral := func(m *yaml.Node) bool {
 		return cmp.Or(tryGet(m, "headers"), tryGet(m, "queryParams"), tryGet(m, "sourceLabels"), tryGet(m, "sourceNamespace")) == nil
 	}
-	if len(matches) > 0 && !slices.ContainsFunc(matches, isGeneral) {
-		return nil
+	isCanary := func(route *yaml.Node) bool {
+		matches := tryGet(route, "match").Items()
+		return len(matches) > 0 && !slices.ContainsFunc(matches, isGeneral)
 	}
+	if general := slices.DeleteFunc(slices.Clone(routes), isCanary); len(general) > 0 {
+		return general
+	}
+	return routes
+}
+
+// mainDestinations returns the destinations with the highest weight in a route. The others are canaries.
+func mainDestinations(route *yaml.Node) (destinations []*yaml.Node) {
 	highest := 0
 	for _, item := range tryGet(route, "route").Items() {
 		weight := tryGet(item, "weight").Int(0)

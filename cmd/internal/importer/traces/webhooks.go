@@ -15,7 +15,7 @@ import (
 // This file recognizes the receivers of webhooks. As hard dependencies, they would make the downtime grow with the
 // size of the sample. The limits are guesses.
 const (
-	webhookShare    = 0.01 // of the requests from one origin, that call one host
+	webhookShare    = 0.01 // of the requests from one origin, that call a host which only URLs name
 	fewWebhookCalls = 2    // to one host; so few count as rare even in a small sample
 	fewestWebhooks  = 10   // hosts that one service calls; fewer may be its payment provider and the like
 	mostListedHosts = 100  // for one service
@@ -43,7 +43,8 @@ func (s *spanStore) findWebhooks(r *decoder, answered map[uint64]bool, calleeOf 
 	routes := map[route]bool{}
 	for u, n := range calls {
 		requests := r.requests[u.caller].fewest(u.from, nil)
-		isRare := requests >= fewestWebhooks && float64(n) <= max(fewWebhookCalls, webhookShare*float64(requests))
+		isFew := n <= fewWebhookCalls || s.isOnlyInURLs(u.peer) && float64(n) <= webhookShare*float64(requests)
+		isRare := requests >= fewestWebhooks && isFew
 		isNeeded[u.peer] = isNeeded[u.peer] || !isRare
 		routes[u.route] = true
 	}
@@ -51,7 +52,7 @@ func (s *spanStore) findWebhooks(r *decoder, answered map[uint64]bool, calleeOf 
 	hosts := map[string][]string{}
 	for to := range routes {
 		_, isAnswered := calleeOf[to]
-		if !isNeeded[to.peer] && !isAnswered && isUnknownHost(to.peer) && services.serviceAt(to.peer, to.caller) == "" {
+		if !isNeeded[to.peer] && !isAnswered && s.isUnknownHost(to.peer) && services.serviceAt(to.peer, to.caller) == "" {
 			hosts[to.caller] = append(hosts[to.caller], to.peer)
 		}
 	}
@@ -62,15 +63,21 @@ func (s *spanStore) findWebhooks(r *decoder, answered map[uint64]bool, calleeOf 
 	return hosts
 }
 
+// isOnlyInURLs reports whether no attribute names a peer, which is weaker evidence of a dependency.
+func (s *spanStore) isOnlyInURLs(peer string) bool {
+	p := s.peers[foldHost(peer)]
+	return p != nil && !p.isNamed
+}
+
 // privateEndings are the usual last labels of private domains.
 var privateEndings = strings.Fields(".consul .corp .home .internal .intranet .lan .local .localdomain .private")
 
-// isUnknownHost reports whether a peer seems to be public, and is no store or managed service. A name with two labels and
-// a long ending may be a Service and its namespace.
-func isUnknownHost(peer string) bool {
+// isUnknownHost reports whether a peer seems to be public, and is no store or managed service. A name with a long ending
+// may be a pod or a Service in its namespace.
+func (s *spanStore) isUnknownHost(peer string) bool {
 	host := foldHost(hostOf(peer))
 	isPrivate := slices.Contains(privateEndings, path.Ext(host)) || hasClusterDomain(host) || isIPOrLocalhost(host)
-	isPublic := !isPrivate && (hasPublicDomain(host) || strings.Count(host, ".") > 1)
+	isPublic := !isPrivate && (hasPublicDomain(host) || s.isOnlyInURLs(peer) && strings.Count(host, ".") > 1)
 	return isPublic && topology.Address{Host: host}.Software() == ""
 }
 

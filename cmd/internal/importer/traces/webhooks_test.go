@@ -90,12 +90,16 @@ func TestWebhooksInLargerSamples(t *testing.T) {
 	for _, requests := range []int{hosts / 4, hosts, 10 * hosts} {
 		var spans []string
 		for i := range requests {
-			spans = append(spans, fmt.Sprintf("server a%d 0", i), fmt.Sprintf("client b%d a%[1]d in.shop%d.example.com", i, i%hosts))
+			spans = append(spans, fmt.Sprintf("server a%d 0", i), fmt.Sprintf("client b%d a%[1]d //in.shop%d.example.com", i, i%hosts))
 			if i%10 == 0 {
-				spans = append(spans, fmt.Sprintf("client c%d a%[1]d pay.example.com", i))
+				spans = append(spans, fmt.Sprintf("client c%d a%[1]d //pay.example.com", i))
 			}
 		}
-		top, _ := Decode(file(`{"resourceSpans":[` + resource("shop", spans...) + `]}`))
+		text := `{"resourceSpans":[` + resource("shop", spans...) + `]}`
+		if top, _ := Decode(file(strings.ReplaceAll(text, "//", ""))); requests > hosts && len(top.Find("shop").Calls) != hosts+1 {
+			t.Errorf("hosts that an attribute names, and that get ten calls each, must stay: got %s", summary(top))
+		}
+		top, _ := Decode(file(strings.ReplaceAll(text, "peer.service", "url.full")))
 		if calls := top.Find("shop").Calls; len(calls) != 1 || calls[0].To != "pay.example.com" || len(top.Questions) != 1 {
 			t.Errorf("%d requests: got %d calls and %v", requests, len(calls), top.Questions)
 		}
@@ -118,6 +122,7 @@ func TestNoWebhooks(t *testing.T) {
 		{"default", many},
 		{"corp.internal", many},
 		{"corp.lan", many},
+		{"search.prod", many},
 		{"shop.svc.example.com", many},
 		{"example.com", requestsTo("shop", "server", 0)},
 		{"example.com", requestsTo("shop", "server", fewestWebhooks-2)},
