@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"nines/cmd/internal/words/lists"
@@ -27,8 +28,14 @@ func evalCodes(args ...string) []string {
 	return noteCodes(stdout + stderr)
 }
 
+// marksValue reports whether the JSON of eval has a value with the given note. Like a page, it has more values than the text.
+func marksValue(file, code string) bool {
+	_, stdout, _ := run("eval", file, "--format", "json")
+	return strings.Contains(stdout, `"note_code": "`+code+`"`)
+}
+
 // TestReportHasNotesOfEval checks that the report of each example has every warning and note of eval, and otherwise only
-// those of `eval --all`.
+// those of `eval --all` or of its values.
 func TestReportHasNotesOfEval(t *testing.T) {
 	imported, _ := filepath.Glob(repo + "/examples/imported/*.nines")
 	others, _ := filepath.Glob(repo + "/examples/*.nines")
@@ -43,7 +50,8 @@ func TestReportHasNotesOfEval(t *testing.T) {
 			t.Errorf("the report of %s lacks %s", file, lacking)
 		}
 		allowed := append(evalCodes(file, "--all"), "N237") // Only a page leaves out sections.
-		if surplus := slices.DeleteFunc(got, func(code string) bool { return slices.Contains(allowed, code) }); len(surplus) > 0 {
+		isAllowed := func(code string) bool { return slices.Contains(allowed, code) || marksValue(file, code) }
+		if surplus := slices.DeleteFunc(got, isAllowed); len(surplus) > 0 {
 			t.Errorf("eval of %s lacks %s", file, surplus)
 		}
 	}
