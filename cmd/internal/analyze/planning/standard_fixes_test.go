@@ -35,7 +35,7 @@ func TestSecondDomain(t *testing.T) {
 		want:   "spread shop over a second zone",
 		lines:  []string{`service shop "Shop" { runs web x 2 in (az, other-az2) }`},
 	}, {
-		design: "rack east { fails every 2y repair 4h }\ncomponent db in east { availability 99.999% repair 1h }\nservice shop { needs db }",
+		design: "rack east { fails every 2y repair 4h }\ncomponent db in east { fails every 10y repair 1h }\nservice shop { needs db }",
 		want:   "add a spare for db in a second rack",
 		lines:  []string{"db x 2 in (east, other-east)"},
 	}, {
@@ -88,6 +88,7 @@ func TestNoSecondDomain(t *testing.T) {
 	for why, design := range map[string]string{
 		"a majority of three goes down with one of two zones": oneZone + "quorum etcd { web x 3 in az }\nservice shop { needs db, etcd }",
 		"the spare would take a second provider":              oneZone + "external pay in az { availability 99.9% }\nservice shop { needs db, pay }",
+		"a component with only an availability is bought":     oneZone + "component pay in az { availability 99.9% repair 1h }\nservice shop { needs db, pay }",
 		"each service would get its own array":                array + "service shop { needs any of web, db }\nservice admin like shop",
 		"a comment would be lost": oneZone + "component a, # first\n b in az { fails every 1y repair 1h }\n" +
 			"service shop { needs any of (a, b), db }",

@@ -35,6 +35,10 @@ func (p *proposer) secondDomainFixes(t model.Target, parts []int) (fixes []model
 		if isPlain || len(singles) > maxSpares || slices.ContainsFunc(slices.Concat(groups, singles), isElsewhere) {
 			continue
 		}
+		needsVendor := func(part int) bool { return redundancyChange(p.sys, part, 1) == model.Fallback }
+		if slices.ContainsFunc(singles, needsVendor) { // A spare of it is no matter of placement.
+			continue
+		}
 		if fix, ok := p.secondDomainFix(t, site, groups, singles); ok {
 			fixes = append(fixes, fix)
 		}
