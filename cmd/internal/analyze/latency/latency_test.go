@@ -107,3 +107,26 @@ func TestDoubtOnlyIfExactInputsCannotDecide(t *testing.T) {
 		}
 	}
 }
+
+// TestOwnBoundsAreExplained checks that a range has a note if it comes from the calculation, and not from a simulation.
+func TestOwnBoundsAreExplained(t *testing.T) {
+	exact := model.Value{Value: 0.1, Method: model.Exact}
+	simulated := model.Value{Value: 0.1, Method: model.Simulated, Bounded: true, Low: 0.09, High: 0.11}
+	for _, test := range []struct {
+		failed model.Value
+		stalls float64
+		code   string
+	}{
+		{failed: exact, stalls: 0.04, code: model.BoundsCode},
+		{failed: exact},
+		{failed: simulated, stalls: 0.04},
+	} {
+		steps := []model.LatencyStep{{Law: dist.Fixed{}}, {Steps: []int{0}, Stalls: test.stalls}}
+		c := &Calculation{routing: findRoutes(steps), limit: 1}
+		got := c.Answer([]model.Value{test.failed}).Value
+		if got.NoteCode() != test.code || (got.Note == "") != (test.code == "") {
+			t.Errorf("%s input, %g stall: got the note %q with the code %q, want the code %q",
+				test.failed.Method, test.stalls, got.Note, got.NoteCode(), test.code)
+		}
+	}
+}
