@@ -100,3 +100,17 @@ func TestHangsOrRetriesAsMainCause(t *testing.T) {
 		}
 	}
 }
+
+// TestHangsOfDomainAndComponentAddUp has a call that outwaits both kinds of hang. It is late if it finds more than 50 ms
+// left of either.
+func TestHangsOfDomainAndComponentAddUp(t *testing.T) {
+	const text = `domain host { hangs every 10h for fixed(3s) }
+		component db in host { hangs every 10h for fixed(2s)  answers in fixed(50ms) }
+		service shop { calls db timeout 5s }
+		require shop answers within 100ms`
+	const want = 2.95/36003 + 1.95/36002
+	got := decideLatency(t, text, DecideOptions{Effort: SolverOnly}).Value.Not().Bounds()
+	if got.Low > want || got.High < want || got.High > 1.1*want {
+		t.Errorf("got %+v late, want bounds that end just above %g", got, want)
+	}
+}
