@@ -264,3 +264,11 @@ func TestRecoveriesOfRenewedMembers(t *testing.T) {
 	checkRecovered(t, answer.Limited, text, 380, 20.0*20/2/(120*30), 0, 0.2)
 	checkRecovered(t, answer.Limited, text, 500, 1-10.0*10/2/(120*30), 0, 0.2)
 }
+
+// TestRecoveriesWithResync has outages of 720 to 750 s. The resync does not prolong them, because it ends before the
+// health check readmits the pod.
+func TestRecoveriesWithResync(t *testing.T) {
+	const text = `component pod { fails restart every 30d repair fixed(10m) resync fixed(1m) }
+		service s { runs pod x 1 ` + checked + " }"
+	checkRecovered(t, answer.Quick, text, 730, 1.0/3, 1e-4, 1e-3)
+}
