@@ -15,6 +15,10 @@ func TestEventNames(t *testing.T) {
 		{model.Event{Name: "pg", Cause: "component"}, "pg", "pg"},
 		{model.Event{Name: "login", Cause: "itself"}, "login itself", "login (own failures)"},
 		{model.Event{Name: "shop: spike", Cause: "itself"}, "shop: spike itself", "shop (spike)"},
+		{ // the user's label ends like the name of a generated event
+			model.Event{Name: "shop: power lost, in part", Cause: "itself"},
+			"shop: power lost, in part itself", "shop (power lost, in part)",
+		},
 		{
 			model.Event{Name: "maintenance of cell of saas.cell[1]", Cause: "maintenance"},
 			"maintenance of cell of saas.cell[1]", "maintenance of saas.cell[1] (scheduled maintenance)",
