@@ -195,6 +195,25 @@ func TestWidths(t *testing.T) {
 	}
 }
 
+// TestNameBesideBar checks that the name of a row ends before its bar begins.
+func TestNameBesideBar(t *testing.T) {
+	g := &Table{Rows: []Row{{Name: "database", Bars: []Bar{{To: 1}}}}}
+	svg := string(drawn(t, g, svgOptions(0, 0)))
+	bar := regexp.MustCompile(`d="([^"]*)" fill="#0072b2"`).FindStringSubmatch(svg)
+	words := wordsOf(t, g, 0, 0)
+	if bar == nil || len(words) != 1 {
+		t.Fatalf("want a bar and its name, got %s", svg)
+	}
+	coordinates := strings.FieldsFunc(bar[1], func(r rune) bool { return strings.ContainsRune("MLCZ ", r) })
+	barStart := math.Inf(1)
+	for point := range slices.Chunk(coordinates, 2) {
+		barStart = min(barStart, number(t, point[0]))
+	}
+	if nameEnd := words[0].x + words[0].width; nameEnd >= barStart {
+		t.Errorf("the name ends at %g, but the bar begins at %g", nameEnd, barStart)
+	}
+}
+
 // number parses a number from an SVG attribute. It fails the test if text is not one.
 func number(t *testing.T, text string) float64 {
 	t.Helper()
