@@ -16,6 +16,7 @@ import (
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/output/diagram"
 	"nines/cmd/internal/output/graph"
 	"nines/cmd/internal/words/lists"
 	"nines/model/modeltest"
@@ -102,6 +103,37 @@ func TestFramesOfPlacedServices(t *testing.T) {
 	}
 	if !maps.Equal(got, want) {
 		t.Errorf("got the frames %v, want %v", got, want)
+	}
+}
+
+// A picture of a requested size closes a frame that repeats another only if it lacks the room for both.
+func TestCopiesStayOpenWithRoom(t *testing.T) {
+	p := newPlotted(t, `domain region[2] {
+			fails every 9y repair 1h
+			component db, queue { fails every 9d repair 1h }
+			service app { needs db, queue }
+		}
+		standby regions { region[1].app, region[2].app  switch 5m }
+		service s { needs regions }`, "s")
+	picture, err := diagram.New(p.diagram(t.Context(), DependsView))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		width, height float64
+		isClosed      bool
+	}{
+		{width: 1280, height: 720},
+		{width: 400, height: 400, isClosed: true},
+	} {
+		var svg strings.Builder
+		options := chart.Options{Format: "svg", Theme: chart.ThemeOf("light"), Width: c.width, Height: c.height}
+		if err := chart.Write(&svg, picture, options); err != nil {
+			t.Fatal(err)
+		}
+		if isClosed := strings.Contains(svg.String(), "same services"); isClosed != c.isClosed {
+			t.Errorf("at %g x %g, a region is closed: got %v, want %v", c.width, c.height, isClosed, c.isClosed)
+		}
 	}
 }
 
