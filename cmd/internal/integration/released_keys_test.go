@@ -49,7 +49,7 @@ func lostKeys(t *testing.T, old string, args ...string) []string {
 
 // TestReleasedKeys checks that a result still has every key that a release wrote for the same model.
 func TestReleasedKeys(t *testing.T) {
-	versions := []string{"2", "2.1", "2.2", "2.3", "2.4", "2.5", "2.6", "2.6-1.2.0", "2.7", "2.8", "2.9", "2.10", "2.11", "2.12", "2.13"}
+	versions := []string{"2", "2.1", "2.2", "2.3", "2.4", "2.5", "2.6", "2.6-1.2.0", "2.7", "2.8", "2.9", "2.10", "2.11", "2.12", "2.13", "2.14"}
 	slices.Reverse(versions)
 	for t, version := range modeltest.Rows(t, 2, versions) {
 		for _, command := range []string{"eval", "check"} {
