@@ -1,6 +1,7 @@
 package dsl
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -26,7 +27,7 @@ func (src *Source) withAssumedRepairs(b *builder, opts Options) *builder {
 	if len(b.Graph.Unrepaired) == 0 {
 		return b
 	}
-	assumed := lower.Assumptions{Unrepaired: map[string]bool{}, Repair: model.UsualRepair}
+	assumed := lower.Assumptions{Unrepaired: map[string]bool{}, Repair: cmp.Or(opts.Repair, model.UsualRepair)}
 	for name := range b.Graph.Unrepaired {
 		assumed.Unrepaired[name] = true
 	}
@@ -75,11 +76,20 @@ func (src *Source) variations(b *builder, opts Options) []variation {
 	})
 
 	var repairs []func(*variation)
-	if b.Graph.Assumed.Unrepaired != nil {
+	if b.Graph.Assumed.Unrepaired != nil && opts.Repair == 0 {
 		for _, seconds := range lower.RepairCases(slices.Max(slices.Collect(maps.Values(b.Graph.Unrepaired)))) {
 			repairs = append(repairs, func(v *variation) {
 				v.Repair = seconds
 				v.key.Repair = seconds
+			})
+		}
+		unequal, _ := b.Graph.UnequalRepairCases()
+		for _, short := range unequal {
+			repairs = append(repairs, func(v *variation) {
+				v.Repair = model.LongestRepair
+				v.Short = short
+				v.key.Repair = model.LongestRepair
+				v.key.Variant += fmt.Sprint(" short ", short)
 			})
 		}
 	}
@@ -125,6 +135,7 @@ func (src *Source) addCases(b *builder, opts Options) {
 	var usual []derive.Fingerprint
 	assumes := make([]model.Assumption, len(sys.Targets))
 	differsInLoad := make([]bool, len(sys.Targets))
+	differsOtherwise := make([]bool, len(sys.Targets)) // than in repair times
 	add := func(c model.Case, other *model.System, differsBy func(lower.Shortcut) bool, isFor func(target int) bool) {
 		if usual == nil {
 			usual = derive.Fingerprints(sys)
@@ -142,6 +153,7 @@ func (src *Source) addCases(b *builder, opts Options) {
 			if isFor(i) && (other == nil || prints[i] != usual[i]) {
 				c.Targets = append(c.Targets, i)
 				differsInLoad[i] = differsInLoad[i] || changesLoad
+				differsOtherwise[i] = differsOtherwise[i] || c.Repair == 0
 				if assumes[i] == (model.Assumption{}) {
 					assumes[i] = b.assumptionOf(&sys.Targets[i], differsBy)
 				}
@@ -169,9 +181,14 @@ func (src *Source) addCases(b *builder, opts Options) {
 			add(v.key, nil, v.differsBy, func(i int) bool { return b.firstTaken(&sys.Targets[i], v.differsBy) != nil })
 		}
 	}
-	if b.Graph.Assumed.Unrepaired == nil && len(b.Graph.Unrepaired) > 0 { // They could not be assumed.
+	if len(b.Graph.Unrepaired) > 0 {
 		isRepair := func(s lower.Shortcut) bool { return s == lower.MissingRepairTime }
-		add(model.Case{}, nil, isRepair, func(i int) bool { return b.unrepairedBelow(&sys.Targets[i]) != nil })
+		lacksTimes := func(i int) bool { return b.unrepairedBelow(&sys.Targets[i]) != nil }
+		if b.Graph.Assumed.Unrepaired == nil { // They could not be assumed.
+			add(model.Case{}, nil, isRepair, lacksTimes)
+		} else if _, isComplete := b.Graph.UnequalRepairCases(); !isComplete && opts.Repair == 0 {
+			add(model.Case{Repair: model.LongestRepair, Variant: " unequal"}, nil, isRepair, lacksTimes)
+		}
 	}
 	for k, v := range valid {
 		v.key.Variant += " flawless"
@@ -193,7 +210,10 @@ func (src *Source) addCases(b *builder, opts Options) {
 			if starts := b.firstTaken(t, func(s lower.Shortcut) bool { return s == lower.UnknownStarts }); starts != nil {
 				a = model.Assumption{Why: starts.Why(), Help: starts.Help} // Its cases are the widest.
 			}
-			a.Repairs = b.unrepairedBelow(t) != nil
+			unrepaired := b.unrepairedBelow(t)
+			a.Repairs = unrepaired != nil
+			a.OnlyRepairs = a.Repairs && !differsOtherwise[i]
+			a.SeveralRepairs = len(unrepaired) > 1
 			a.Tolerates = a.Repairs && slices.ContainsFunc(derive.TolerantNodes(sys, *t), isTolerated)
 			if a.Loads = differsInLoad[i]; a.Loads {
 				a.Degrades = b.Graph.CanBeDegraded(t)
@@ -214,8 +234,8 @@ func (b *builder) assumptionOf(t *model.Target, isSelected func(lower.Shortcut) 
 		return model.Assumption{Why: t.Approximation, Help: t.Approximation.Help()}
 	}
 	if isSelected(lower.MissingRepairTime) {
-		names := model.JoinNames(b.unrepairedBelow(t))
-		return model.Assumption{Why: model.AssumedRepair, Help: "Give " + names + " a typical outage length, such as `repair 1h`."}
+		names := model.JoinAssumed(b.unrepairedBelow(t))
+		return model.Assumption{Why: model.AssumedRepair, Help: "Give " + names + " `fails every … repair …` in place of the availability."}
 	}
 	taken := b.firstTaken(t, isSelected)
 	if taken == nil { // It changes a load on t from elsewhere.

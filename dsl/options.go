@@ -30,6 +30,9 @@ type Options struct {
 	// exponential distribution. If it returns true, the time is read as if it were written in fixed(...).
 	Fix func(AssumedTime) bool
 
+	// Repair, if above 0, is the time in seconds that every missing repair time takes. The system then has no cases for others.
+	Repair float64
+
 	verifying bool           // the text is loaded to verify a suggested edit
 	timing    eval.Timing    // differs in some readings
 	prepare   func(*builder) // is called before each compilation; may be nil

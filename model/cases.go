@@ -1,6 +1,7 @@
 package model
 
 import (
+	"fmt"
 	"math"
 	"slices"
 )
@@ -14,12 +15,38 @@ type Case struct {
 	Targets []int   // the targets that the assumptions can change
 
 	// These say which assumptions differ from the usual ones, in the same way for all versions of a model.
-	Repair  float64 // the assumed repair time in seconds, or 0
+	Repair  float64 // the assumed repair time in seconds, or 0; the longest, if they are unequal
 	Variant string  // names the others
 }
 
-// UsualRepair is the repair time in seconds that a system assumes where it needs one. Its cases have others.
-const UsualRepair = 3600
+// A system assumes UsualRepair where it needs a repair time, and its cases cover the range around it. The times are in
+// seconds.
+const (
+	UsualRepair    = 3600
+	ShortestRepair = 5 * 60
+	LongestRepair  = 24 * 3600
+
+	RepairRange = "5 min to 1 d"
+)
+
+// JoinAssumed lists the components that have an assumed repair time.
+func JoinAssumed(names []string) string {
+	const most = 5
+	if len(names) > most {
+		names = append(slices.Clone(names[:most]), fmt.Sprintf("%d more", len(names)-most))
+	}
+	return joinAll(names)
+}
+
+// RepairHelp returns the help for n components that have no repair time. It asks for the number of outages, because an
+// observed outage length beside a promised availability can give far too few.
+func RepairHelp(n int) string {
+	const how = " a repair time: `fails every … repair …` in place of the availability."
+	if n == 1 {
+		return "How often does it fail? Look that up, and give it" + how
+	}
+	return "How often do they fail? Look that up, and give each of them" + how
+}
 
 // An Assumption says why a target has cases. It is zero for a target without any.
 type Assumption struct {
@@ -28,6 +55,9 @@ type Assumption struct {
 
 	Repairs   bool // some cases differ in an assumed repair time
 	Tolerates bool // short outages of the parts with such a time may not count
+
+	OnlyRepairs    bool // all cases differ only in such times
+	SeveralRepairs bool // more than one declaration has such a time
 
 	Loads      bool    // some cases differ in a load
 	Degrades   bool    // with Loads: the target can be up without being fully healthy
@@ -60,6 +90,12 @@ func (t *Target) PeaksBetweenLoads(m Measure) bool {
 	return t.Assumes.Loads && slices.Contains(ofCount, m) || t.Assumes.Degrades && m == Degraded
 }
 
+// IsAboutOutageLength reports whether q limits a mean or a share over all outages. Such a ratio depends on which parts
+// cause most of them.
+func (q *Requirement) IsAboutOutageLength() bool {
+	return q.Survives == nil && (q.Measure == MeanOutage || q.Measure == Recovered)
+}
+
 // CasesOf returns the cases that apply to the target with the given index.
 func (s *System) CasesOf(target int) []Case {
 	return slices.DeleteFunc(slices.Clone(s.Cases), func(c Case) bool { return !slices.Contains(c.Targets, target) })
@@ -75,6 +111,15 @@ func (t *Target) Span(v Value, cases []Value) Value {
 		return v
 	}
 	v.spanned = true
+	wide := t.spanOver(v, cases)
+	if t.Assumes.OnlyRepairs && !v.Simplified && wide.Note == AssumedRepair.Note() { // The cases have a notable effect.
+		v.Assumed = true
+		wide.Usual = &v
+	}
+	return wide
+}
+
+func (t *Target) spanOver(v Value, cases []Value) Value {
 	isUnknown := func(c Value) bool { return c.Simplified || c.Method != Exact && !c.Bounded }
 	if isUnknown(v) || len(cases) == 0 || slices.ContainsFunc(cases, isUnknown) {
 		return v.withUnknownError(t.Assumes.Why)
@@ -98,4 +143,25 @@ func (t *Target) Span(v Value, cases []Value) Value {
 		return v
 	}
 	return v.withRange(all.Low, all.High, t.Assumes.Why, !exceeds(littleDowntime))
+}
+
+// AsPrinted returns v for UsualRepair alone, if missing repair times are the only reason for its range, and otherwise v.
+// Outputs print this value and state the assumption. Every decision must use v itself.
+func (v Value) AsPrinted() Value {
+	if v.Usual == nil || v.Usual.Measure != v.Measure || v.Usual.Value != v.Value { // v may have been converted.
+		return v
+	}
+	usual := *v.Usual
+	usual.Range = v.Range
+	usual.ComplementRange = v.ComplementRange
+	return usual
+}
+
+// AsPrinted returns a copy of r with each of its Values as [Value.AsPrinted] returns it.
+func (r Result) AsPrinted() Result {
+	r.Values = slices.Clone(r.Values)
+	for i, v := range r.Values {
+		r.Values[i] = v.AsPrinted()
+	}
+	return r
 }

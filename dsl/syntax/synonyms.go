@@ -191,6 +191,7 @@ func (r *reader) atSynonym() bool {
 //	zone a x        (unless a is a keyword)
 //	zone a in       (unless a is a keyword)
 //	zone a "title"  (unless a is a keyword)
+//	external a,     (unless a is a keyword)
 //	template a like
 func opensBySynonym(word, name, next lexer.Token) bool {
 	if _, ok := statementSynonyms[word.Value]; !ok || word.Type != nameToken || name.Type != nameToken {
@@ -202,7 +203,8 @@ func opensBySynonym(word, name, next lexer.Token) bool {
 	if word.Value == "template" && next.Value == "like" {
 		return true
 	}
-	continuesHead := next.Value == "x" || next.Value == "in" || next.Type == stringToken
+	continuesHead := next.Value == "x" || next.Value == "in" || next.Type == stringToken ||
+		word.Value == "external" && next.Value == ","
 	return continuesHead && !isStatement(name.Value) && !isClauseWord(name.Value)
 }
 

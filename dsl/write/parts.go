@@ -187,13 +187,22 @@ func (w *writer) leadingArray(parts []int) *partArray {
 	return a
 }
 
+// isInStandby reports whether p is a direct member of a standby.
+func (w *writer) isInStandby(p *model.Part) bool {
+	s := w.system
+	isPart := func(node int) bool {
+		return s.Nodes[node].Kind == model.Leaf && s.Parts[s.Nodes[node].Part].Name == p.Name
+	}
+	return slices.ContainsFunc(s.Nodes, func(n model.Node) bool { return n.Kind == model.Standby && slices.ContainsFunc(n.Children, isPart) })
+}
+
 // failureClauses returns the clauses that describe how a part fails: an availability, `never fails`, or a `fails`
 // clause for each failure mode.
 func (w *writer) failureClauses(p *model.Part) []syntax.Clause {
 	// A static part has only an availability, P, and its complement, Q. Write the smaller of the two, which keeps more
-	// digits. A part that is always down is written as `unavailability 1`.
+	// digits. A part that is always down is written as `unavailability 1`. On a spare, only `unavailability` is a chance.
 	switch {
-	case p.Static != nil && (p.Static.Q <= p.Static.P || p.Static.P == 0):
+	case p.Static != nil && (p.Static.Q <= p.Static.P || p.Static.P == 0 || w.isInStandby(p)):
 		return []syntax.Clause{&syntax.Availability{Kind: "unavailability", Value: number(p.Static.Q, "")}}
 	case p.Static != nil:
 		return []syntax.Clause{&syntax.Availability{Kind: "availability", Value: number(p.Static.P, "")}}

@@ -239,7 +239,7 @@ var gateTests = []gateTest{
 
 	// A missing input could hide the change.
 	{name: "vendor gets worse", quick: true, old: withVendor("99.9%"), new: withVendor("99%"),
-		condition: "outages rises 10%", code: 3, want: "Give vendor a typical outage length"},
+		condition: "outages rises 10%", code: 3, want: "Give vendor a mean outage length"},
 	{name: "vendor fails sooner", old: withVendor("99.9%"), new: withVendor("99%"), condition: "mttf drops 10%", code: 3},
 	{name: "vendor added", old: goodDB + plainShop, new: withVendor("99%"), condition: "outages rises 10%", code: 3},
 	{name: "vendor gets better", old: withVendor("99%"), new: withVendor("99.9%"), condition: "outages rises 10%"},
@@ -359,7 +359,7 @@ var gateTests = []gateTest{
 	// The doubts of a verdict apply to the measures too.
 	{name: "backlog added", quick: true, old: withVendor("99.9%"),
 		new:       strings.Replace(withVendor("99.9%"), "vendor }", "vendor recovers in 8h }", 1),
-		condition: "availability drops 10d/y", code: 3, want: "Give vendor a typical outage length"},
+		condition: "availability drops 10d/y", code: 3, want: "Give vendor a mean outage length"},
 	{name: "approximated spares", old: withSpares("3s", "4s"), new: withSpares("30s", "40s"),
 		condition: "availability drops 1m/y", code: 3},
 	{name: "beside approximated spares", old: withSpares("3s", "4s"),

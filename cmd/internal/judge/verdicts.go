@@ -50,8 +50,12 @@ func Settle(sys *model.System, v *model.Verdict) {
 	for _, d := range doubts {
 		if d.TooGood && v.Status == model.Pass || d.TooBad && v.Status == model.Fail || d.TooGood && d.TooBad {
 			withhold(v, d)
-			return
+			break
 		}
+	}
+	if v.Status == model.Undecided && v.Value != nil && v.Value.Usual != nil { // One number would seem to decide it.
+		v.Value = new(*v.Value)
+		v.Value.Usual = nil
 	}
 }
 

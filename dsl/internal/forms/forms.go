@@ -7,7 +7,7 @@ package forms
 func Of(keyword string) string { return byKeyword[keyword] }
 
 const (
-	availability = "Write `availability 99.9%`, or `availability 99.9% repair 1h` with a typical outage length. " +
+	availability = "Write `availability 99.9%`, or `availability 99.9% repair 1h` with the mean length of an outage. " +
 		"For a time per year, write `unavailability 4h/y`."
 	dependency = "Separate dependencies with commas. Each can have options, as in `needs db hits 30%`, " +
 		"`needs db tolerates 5m`, `needs db retry 2`, `needs db via CACHE` or `needs registry to start`."

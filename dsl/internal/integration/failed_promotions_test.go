@@ -15,7 +15,7 @@ func TestFailedPromotionIsNotRepeated(t *testing.T) {
 		"availability 0%":                0,
 		"fails to start 100%":            0,
 		"hangs every 1s for 1000000y":    0,
-		"availability 50%":               0.9 * 0.5, // After a failed start, it is tried again at the next outage.
+		"unavailability 50%":             0.9 * 0.5, // After a failed start, it is tried again at the next outage.
 		"fails to start 30%":             0.9 * 0.7,
 		"fails every 1000000y repair 1s": 0.9,
 	} {

@@ -2,10 +2,8 @@ package lower
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
-	"nines/dsl/internal/diag"
 	"nines/dsl/internal/walk"
 	"nines/model"
 	"nines/model/dist"
@@ -14,12 +12,6 @@ import (
 
 // A health check or a failover costs time at each outage. An availability without a repair time does not say how many
 // outages there are, so the model is compiled again with assumed repair times.
-
-// The range of repair times that the cases cover, in seconds.
-const (
-	shortestRepair = 5 * 60
-	longestRepair  = 24 * 3600
-)
 
 // needRepairTime records that a result depends on the length of the outages of a part that has only an availability. delay
 // is the time in seconds after which something reacts to them. The components of a common cause must fail alike, so they
@@ -45,15 +37,32 @@ func (l *Graph) needRepairTime(part int, delay float64) {
 	}
 }
 
+// EnsureRepairTime gives a part that has only an availability the assumed repair time. delay is the time in seconds after
+// which something reacts to its outages. It returns false for a part that is always down, because no repair time fits.
+func (l *Graph) EnsureRepairTime(part int, delay float64) bool {
+	p := &l.sys.Parts[part]
+	if p.IsDrawn() {
+		l.needRepairTime(part, delay)
+		l.assumeRepair(p)
+	}
+	return !p.IsAlwaysDown()
+}
+
 // FindMissingRepairs finds the parts that need a repair time because they interact with others over time, as below a
 // failover. The system must be final. Each such part also gets the time at once, so that every compiled system is valid.
 func (l *Graph) FindMissingRepairs() {
 	// Maintenance waits for a part once it has a repair time, which can tie further parts to it.
 	for parts := dynamics.UndrawnParts(l.sys); parts != nil; parts = dynamics.UndrawnParts(l.sys) {
-		delays := l.failoverDelays()
 		for _, part := range parts {
-			l.needRepairTime(part, delays[part])
-			assumeRepair(&l.sys.Parts[part], cmp.Or(l.Assumed.Repair, model.UsualRepair))
+			l.EnsureRepairTime(part, 0)
+		}
+	}
+	if len(l.Unrepaired) == 0 {
+		return
+	}
+	for part, delay := range l.failoverDelays() {
+		if p := &l.sys.Parts[part]; p.AssumedRepair && p.Kind != model.CommonCause {
+			l.Unrepaired[p.Name] = max(l.Unrepaired[p.Name], delay)
 		}
 	}
 }
@@ -76,15 +85,20 @@ func (l *Graph) failoverDelays() map[int]float64 {
 func (l *Graph) AssumeRepairs() {
 	for i := range l.sys.Parts {
 		if p := &l.sys.Parts[i]; l.Assumed.Unrepaired[p.Name] && p.IsDrawn() {
-			assumeRepair(p, l.Assumed.Repair)
+			l.assumeRepair(p)
 		}
 	}
 }
 
-// assumeRepair is like GiveRepair, but marks the time as assumed.
-func assumeRepair(p *model.Part, seconds float64) {
-	GiveRepair(p, seconds)
+// assumeRepair gives p the repair time of l.Assumed, and marks it as assumed.
+func (l *Graph) assumeRepair(p *model.Part) {
+	seconds := cmp.Or(l.Assumed.Repair, model.UsualRepair)
+	if slices.Contains(l.Assumed.Short, model.Unindexed(p.Name)) {
+		seconds = model.ShortestRepair
+	}
 	p.AssumedRepair = true
+	p.StatedDown = p.Static.Q
+	GiveRepair(p, seconds)
 }
 
 // GiveRepair replaces the availability of p with failures that last the given seconds on average.
@@ -100,33 +114,46 @@ func GiveRepair(p *model.Part, seconds float64) {
 	p.Static = nil
 }
 
-// NoteAssumedRepairs adds a note for each declaration with an assumed repair time.
+// assumedNames returns the names, without indexes, of those parts that have an assumed repair time.
+func (l *Graph) assumedNames(parts []int) (names []string) {
+	for _, part := range parts {
+		p := &l.sys.Parts[part]
+		if name := model.Unindexed(p.Name); p.AssumedRepair && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// AssumedNames returns the names, without indexes, of all parts that have an assumed repair time.
+func (l *Graph) AssumedNames() []string {
+	parts := make([]int, len(l.sys.Parts))
+	for i := range parts {
+		parts[i] = i
+	}
+	return l.assumedNames(parts)
+}
+
+// NoteAssumedRepairs marks each declaration with an assumed repair time. The notes have one text, so outputs merge them.
 func (l *Graph) NoteAssumedRepairs() {
+	names := l.AssumedNames()
+	verb := "has"
+	if len(names) > 1 {
+		verb = "have"
+	}
 	for i := range l.sys.Parts {
 		if p := &l.sys.Parts[i]; p.AssumedRepair {
 			l.ReportAt("N342", p.Pos,
-				"`%s` has no repair time, which decides how much its detection or failover costs. "+
-					"The values assume %s, and their ranges cover %s to %s.", model.Unindexed(p.Name),
-				diag.SecondsText(model.UsualRepair), diag.SecondsText(shortestRepair), diag.SecondsText(longestRepair)).
-				Help("Give it a typical outage length, such as `repair 1h`.").Approximates = true
+				"%s %s no repair time, so the number of outages is unknown. Ranges and verdicts allow for outages of %s.",
+				model.JoinAssumed(names), verb, model.RepairRange).
+				Help("%s", model.RepairHelp(len(names))).Approximates = true
 		}
 	}
 }
 
-// HelpForLostPart returns the help for an error that asks for the repair time of a part that is always down.
-func HelpForLostPart(name string) string {
-	return "`" + name + "` is never up, so no repair time fits. Remove it, or ask what its loss does with a `survives` requirement."
-}
-
-// RepairCases returns the repair times whose results enclose those of all others in the range. Frequent short outages
-// cost the most, unless they end before anything reacts. So the times lie close together up to the longest delay.
-func RepairCases(longestDelay float64) []float64 {
-	const closestRatio, mostSteps = 1.2, 10 // A peak between two steps is missed by under 0.5% of what the reactions cost.
-	times := []float64{shortestRepair, longestRepair}
-	peak := min(longestDelay, longestRepair)
-	ratio := max(closestRatio, math.Pow(peak/shortestRepair, 1.0/mostSteps))
-	for ; peak > shortestRepair*(1+ShareTolerance); peak /= ratio {
-		times = append(times, peak)
-	}
-	return times
+// ReportLostPart reports that p is always down, although its outages must have a length. need is a clause that says why.
+func (l *Graph) ReportLostPart(code string, at model.Pos, need string, p *model.Part) {
+	l.ReportAt(code, at, "%s, nines needs to know how long an outage of `%s` lasts.", need, p.Name).
+		Help("`%s` is never up, so no repair time fits. Remove it, or ask what its loss does with a `survives` requirement.",
+			cmp.Or(p.Template, p.Name))
 }

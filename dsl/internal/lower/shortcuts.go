@@ -161,6 +161,7 @@ type Assumptions struct {
 	Lean       Lean
 	Unrepaired map[string]bool // by name: the parts with only an availability that get the time Repair
 	Repair     float64         // in seconds
+	Short      []string        // the names, without indexes, of those that get model.ShortestRepair instead
 }
 
 // A Taken is a shortcut at one place of a model.

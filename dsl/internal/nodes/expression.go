@@ -42,7 +42,9 @@ func (b *Builder) buildExpression(x syntax.Expr) model.Node {
 		b.Latency.Sequences[b.Pos(x.Span)] = len(n.Children) == len(x.Items)
 		return n
 	case *syntax.Parallel:
-		return b.buildKOfN(&syntax.Members{Span: x.Span, Word: "any", List: x.Items})
+		n := b.buildKOfN(&syntax.Members{Span: x.Span, Word: "any", List: x.Items})
+		n.InstantFailover = "" // A block diagram has no failovers.
+		return n
 	case *syntax.Members:
 		return b.buildKOfN(x)
 	case *syntax.Else:
@@ -89,6 +91,9 @@ func (b *Builder) buildKOfN(x *syntax.Members) model.Node {
 	}
 	if n.Kind == model.AtLeast && n.K < size { // a group that needs all members never works with reduced capacity
 		b.recordUnlimitedGroup(x.Span, memberExpressions(x))
+		if x.Form != syntax.Or && slices.ContainsFunc(n.Children, b.isServiceOrDomain) {
+			n.InstantFailover = b.SourceOf(x) // until buildFailover gives it a time
+		}
 	}
 	if b.ErrorCount() == errorsBefore && b.namedAlone(x) != nil { // x counts the members of a declared group
 		if outage := b.groupOutage(b.Resolve(x.Part).Symbol, x); outage != model.None {
@@ -96,6 +101,15 @@ func (b *Builder) buildKOfN(x *syntax.Members) model.Node {
 		}
 	}
 	return n
+}
+
+// isServiceOrDomain reports whether node, which may be model.None, is a service or a failure domain.
+func (b *Builder) isServiceOrDomain(node int) bool {
+	if node == model.None {
+		return false
+	}
+	n := &b.Sys.Nodes[node]
+	return n.Kind == model.Service || n.Kind == model.Leaf && b.Sys.Parts[n.Part].IsFailureDomain()
 }
 
 // buildElse returns the node for `primary else fallback`. Without `covers`, the fallback covers all requests. It warns
@@ -114,6 +128,9 @@ func (b *Builder) buildElse(x *syntax.Else) model.Node {
 			Help("Raise `covers`, or remove the fallback.")
 	}
 	if x.FirstCovers == nil {
+		if x.Covers == nil {
+			n.InstantFailover = b.SourceOf(x)
+		}
 		return n
 	}
 	// The requests that the first choice does not cover go straight to the fallback.

@@ -16,9 +16,9 @@ func TestInheritedWaits(t *testing.T) {
 		component disk { fails every 30d repair 1h }
 		`
 	for _, c := range []struct{ name, source, reason string }{
-		{"no repair time", `component pod { availability 99% }
+		{"never up", `component pod { availability 0% }
 			service cell { runs pod x 2 }
-			service s { runs own x 2  runs cell x 2  needs disk to start }`, "no repair time"},
+			service s { runs own x 2  runs cell x 2  needs disk to start }`, "how long an outage"},
 		{"deadlock", `component pod { fails every 9d repair 1h }
 			service cell { runs pod x 2  needs disk }
 			service s { runs own x 2  runs cell  needs cell to start }`, "could last forever"},

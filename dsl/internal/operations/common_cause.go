@@ -29,7 +29,7 @@ func (b *Builder) ReadCommonCause(c *syntax.CommonCause) {
 
 // checkCommonCause checks a `common cause` (the beta-factor model) and adds it to b.shocks. It reports an error unless
 // it covers at least two parts that fail alike. They must have either constant failure rates or a plain
-// availability. A standby member with a plain availability is an error too.
+// availability.
 func (b *Builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, among namedParts) {
 	parts := among.parts
 	if slices.ContainsFunc(parts, b.parts.IsInvalid) {
@@ -43,18 +43,15 @@ func (b *Builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, amon
 	if b.nodes.ShareStartFailures(parts, b.Pos(c.Span)) {
 		return
 	}
+	b.shareAssumedRepair(parts)
 	first := &b.Sys.Parts[parts[0]]
 	if one, other := b.unlikeParts(parts); one != nil {
 		b.reportUnlikeParts(c, share, one, other)
 		return
 	}
-	standbyMember := slices.IndexFunc(parts, func(part int) bool { return b.nodes.FailoverGroups[part] != nil })
-	// For a standby member, a static availability is the probability that it starts.
-	if first.Static != nil && standbyMember >= 0 {
-		b.Report("E066", c.Span,
-			"For a `common cause` in a standby, nines needs to know how long an outage of `%s` lasts.",
-			b.Sys.Parts[parts[standbyMember]].Name).
-			Help("%s", b.parts.RepairTimeHelp(parts[standbyMember]))
+	// The chance that a spare starts cannot have a common cause, but its outages can.
+	isInStandby := slices.ContainsFunc(parts, func(part int) bool { return b.nodes.FailoverGroups[part] != nil })
+	if isInStandby && !b.parts.EnsureRepairTimes(parts, "E066", b.Pos(c.Span), "For a `common cause` in a standby") {
 		return
 	}
 	if first.Static == nil && len(first.Modes) == 0 {
@@ -82,6 +79,19 @@ func (b *Builder) checkCommonCause(c *syntax.CommonCause, share model.Prob, amon
 		parts:         parts,
 		commonShare:   share,
 	})
+}
+
+// shareAssumedRepair gives all parts of a common cause the assumed repair time if one has it, so that they still fail
+// alike. It reports whether it has changed a part.
+func (b *Builder) shareAssumedRepair(parts []int) (changed bool) {
+	if !slices.ContainsFunc(parts, func(part int) bool { return b.Sys.Parts[part].AssumedRepair }) {
+		return false
+	}
+	for _, part := range parts {
+		changed = changed || b.Sys.Parts[part].IsDrawn()
+		b.Graph.EnsureRepairTime(part, 0)
+	}
+	return changed
 }
 
 // reportUnlikeParts reports a common cause that covers two parts with different failures.

@@ -2,6 +2,7 @@ package operations
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"nines/dsl/internal/eval"
@@ -90,13 +91,13 @@ func (b *Builder) ReadShock(s *syntax.Shock) {
 	if b.ErrorCount() > errorsBefore {
 		return
 	}
+	if !b.parts.EnsureRepairTimes(t.parts, "E066", b.Pos(s.Span), "To add a `shock`") {
+		return
+	}
 	for _, part := range t.parts {
-		if b.Sys.Parts[part].Static != nil {
-			b.Report("E066", s.Span,
-				"To add a `shock` to the other outages of `%s`, nines needs to know how long those last.",
-				b.Sys.Parts[part].Name).
-				Help("%s", b.parts.RepairTimeHelp(part))
-			return
+		if p := &b.Sys.Parts[part]; p.Static != nil { // With an availability of 100%, it has no other outages.
+			p.Static = nil
+			p.Automaton = model.NewAutomaton(nil)
 		}
 	}
 	b.shocks = append(b.shocks, t)
@@ -109,6 +110,9 @@ func (b *Builder) ApplyShocks() {
 	common, ok := b.commonShares()
 	if !ok {
 		return
+	}
+	for slices.ContainsFunc(b.shocks, func(s shock) bool { return s.isCommonCause && b.shareAssumedRepair(s.parts) }) {
+		// A later statement may have given a repair time to a part of an earlier common cause.
 	}
 	original := make(map[int]model.Part, len(common))
 	for part := range common {

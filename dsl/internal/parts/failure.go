@@ -1,8 +1,6 @@
 package parts
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 
 	"nines/dsl/internal/diag"
@@ -104,14 +102,16 @@ func (b *Builder) NeedsRepairer(part int) bool {
 	return slices.ContainsFunc(b.Sys.Parts[part].Modes, func(m model.Mode) bool { return m.NeedsRepairer() })
 }
 
-// RepairTimeHelp returns the help for a part that needs a repair time, but has only an availability.
-func (b *Builder) RepairTimeHelp(part int) string {
-	p := &b.Sys.Parts[part]
-	declared := cmp.Or(p.Template, p.Name)
-	if p.IsAlwaysDown() {
-		return lower.HelpForLostPart(declared)
+// EnsureRepairTimes gives the parts that have only an availability the assumed repair time. If one of them is always down,
+// it reports an error with the given code and returns false. need is a clause such as "To count failovers".
+func (b *Builder) EnsureRepairTimes(parts []int, code string, at model.Pos, need string) bool {
+	for _, part := range parts {
+		if !b.Graph.EnsureRepairTime(part, 0) {
+			b.Graph.ReportLostPart(code, at, need, &b.Sys.Parts[part])
+			return false
+		}
 	}
-	return fmt.Sprintf("Add a typical outage length after the availability of `%s`, such as `repair 1h`.", declared)
+	return true
 }
 
 // availabilityMode returns the failure mode that gives s the availability p with the given repair time. Both come from

@@ -217,6 +217,16 @@ func (e Engines) decideReading(ctx context.Context, sys *model.System, r model.R
 	}
 }
 
+// DecideIn returns the verdict of `nines eval` on the requirement of v in other, which is sys with other assumptions. It is
+// undecided if other is nil.
+func (e Engines) DecideIn(ctx context.Context, sys, other *model.System, v *model.Verdict) model.Verdict {
+	opts := DecideOptions{Effort: Quick, Evaluated: true, RoughValues: true, FillGaps: true}
+	if other != nil {
+		opts = e.withOwnResults(ctx, other, []*model.Requirement{v.Requirement}, opts)
+	}
+	return e.decideAgain(ctx, sys, other, []*model.Verdict{v}, opts)[0]
+}
+
 // withOwnResults returns opts with results of sys as good as those that they had of another system.
 func (e Engines) withOwnResults(ctx context.Context, sys *model.System, requirements []*model.Requirement, opts DecideOptions) DecideOptions {
 	if opts.Evaluate != nil {

@@ -12,6 +12,8 @@ import (
 	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/output/diagram"
 	"nines/cmd/internal/output/present"
+	"nines/cmd/internal/words/summary"
+	"nines/model"
 )
 
 // graphFlags holds the flags of `nines graph`.
@@ -101,7 +103,11 @@ func graph(p *cli.Program, files []string, f *graphFlags) error {
 	}
 	if text >= 0 {
 		caption.SetTitle(cmp.Or(f.Title, caption.Head))
-		return p.Write(f.File, []byte(diagram.TextFormats[text].Text(g, caption.Title())))
+		title := caption.Title()
+		if slices.ContainsFunc(a.System.Targets, func(t model.Target) bool { return t.Assumes.Repairs }) { // There are no footnotes.
+			title += ". " + summary.AssumesUsualOutages
+		}
+		return p.Write(f.File, []byte(diagram.TextFormats[text].Text(g, title)))
 	}
 	picture, err := diagram.New(g, caption)
 	if err != nil {

@@ -68,7 +68,7 @@ func (e *evaluation) summarize(ctx context.Context, pending bool) *Summary {
 	toExplain := []model.Measure{model.CausesOfDowntime}
 	for _, v := range text.Missing {
 		if pending && v.Measure == model.MTTF && mayBeSimulated(e.shown, v.Measure) {
-			line := &s.Lines[timeToFailureLine(text)]
+			line := &s.Lines[slices.IndexFunc(text.Lines, func(l summary.Line) bool { return l.Label == summary.TimeToFailureLabel })]
 			line.Text = []string{"calculating…"}
 			line.Pending = true
 			continue
@@ -120,15 +120,6 @@ func simulatedAccuracy(values ...model.Value) string {
 func mayBeSimulated(r *model.Result, m model.Measure) bool {
 	reason := r.AbsenceOf(m)
 	return reason == nil || reason.Open
-}
-
-// timeToFailureLine returns the index of the time to failure in s.Lines, which must have one. The index is 1 in a
-// summary about durability, where the time to data loss comes first, and otherwise 0.
-func timeToFailureLine(s summary.Summary) int {
-	if s.Measure == model.Durability { // the time to data loss comes first
-		return 1
-	}
-	return 0
 }
 
 // causeRows returns the main causes of a service's loss, followed by any outside services. The

@@ -130,10 +130,11 @@ func describeAvailability(result *model.Result, qualifier string) string {
 	if ok && downtime.Value > 0 {
 		sentence += ", with " + quantity.Of(result, model.Downtime) + " of downtime per year"
 	}
-	if a := summary.AccuracyOf([]summary.Shown{{Value: downtime}}); ok && a.Within > 0 {
+	a := summary.AccuracyOf([]summary.Shown{{Value: downtime}})
+	if ok && a.Within > 0 {
 		sentence += " (" + a.Phrase() + ")"
 	}
-	return sentence + "."
+	return strings.TrimSpace(sentence + ". " + a.Assumption)
 }
 
 // describeParam returns the hover text for a param: its range if it has one, and otherwise its value.

@@ -30,7 +30,7 @@ const exactMethod = "exact for these inputs"
 func accuracyOf(shown []summary.Shown) string {
 	a := summary.AccuracyOf(shown)
 	a.Calculated = a.Calculated && a.Simulated == nil
-	if a.Within > 0 || a.HasMarks() || a.Unknown {
+	if a.Within > 0 || a.HasMarks() || a.Unknown || a.Assumed {
 		return a.Phrase()
 	}
 	return exactMethod

@@ -140,7 +140,7 @@ const endsDown = "ends up down for good"
 
 // availability returns the availability with the error of the unavailability.
 func (o outcome) availability() model.Value {
-	v := o.down
+	v := o.down.AsPrinted()
 	v.Measure = model.Availability
 	v.Complement = model.Estimate{Value: 1 - v.Value, Low: 1 - v.High, High: 1 - v.Low}
 	return v.Not()
@@ -276,6 +276,15 @@ func Doubt(list []Design) string {
 		text += " " + risks + " Your ranges allow a miss."
 	}
 	return strings.TrimSpace(text)
+}
+
+// Assumption returns the sentences on the missing repair times that a chart of the designs assumes, or "".
+func Assumption(list []Design) string {
+	var stories []summary.Story
+	for _, d := range list {
+		stories = append(stories, d.Story)
+	}
+	return safe.Text(summary.Assumption(stories...))
 }
 
 func leadOptions(list []Design) (options []summary.Option) {

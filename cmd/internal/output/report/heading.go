@@ -29,10 +29,16 @@ func DetailOf(all bool) quantity.Detail {
 // also has an approximate number that is not in shown.
 //
 // The phrases name the input, and then say how exact the values are. They mention a mark, such as "≈" or "±", only if
-// it appears in the output. The legend is a sentence that explains confidence intervals, or "".
+// it appears in the output. The legend has the sentences on missing repair times and on confidence intervals, if any.
 func (r *Report) Heading(shown []summary.Shown, approximate bool) (phrases []string, legend string) {
 	a := summary.AccuracyOf(shown)
 	a.Approximate = a.Approximate || approximate
+	phrases, legend = r.HeadingOf(a)
+	return phrases, strings.TrimSpace(safe.Text(a.Assumption) + " " + legend)
+}
+
+// HeadingOf is like Heading for a known accuracy, but its legend only explains confidence intervals.
+func (r *Report) HeadingOf(a summary.Accuracy) (phrases []string, legend string) {
 	s := r.resultSimulation() // nil if all results come from the solver
 	onlySimulated := s != nil && (r.Command == "simulate" || len(a.Simulated) > 0 && !a.Calculated)
 	if onlySimulated {

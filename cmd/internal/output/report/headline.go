@@ -23,6 +23,7 @@ type headlineService struct {
 	Currency     string   `json:"currency,omitempty"`                   // the currency of the costs in the model
 	OnlyMachines bool     `json:"only_machines,omitempty"`              // true if this is the lead or the only headline, and counts neither bad deploys nor failures of a whole service
 
+	InstantFailover  string   `json:"instant_failover,omitempty"`  // the first failover that the service relies on and that takes no time, in words
 	SoftDependencies []string `json:"soft_dependencies,omitempty"` // the dependencies that the service or its hard dependencies list as optional
 }
 
@@ -32,6 +33,7 @@ func newHeadlineService(sys *model.System, t model.Target) headlineService {
 	return headlineService{
 		Optional:         without(slices.Concat(f.Unrepaired, f.NoRepairTime), slices.Concat(hard.Unrepaired, hard.NoRepairTime)),
 		SoftDependencies: summary.SoftDependencies(sys, t),
+		InstantFailover:  summary.InstantFailover(sys, t),
 		Name:             t.Name,
 		UpAt:             f.UpAt,
 		ServiceHours:     f.ServiceHours,
@@ -56,7 +58,14 @@ func (r *Report) serviceOf(h headlineService) summary.Service {
 		Unpriced:     h.Unpriced,
 		Currency:     h.Currency,
 	}
-	return summary.Service{Result: r.ResultOf(h.Name).ToModel(), Facts: facts, Optional: h.SoftDependencies}
+	res := r.ResultOf(h.Name)
+	return summary.Service{
+		Result:   res.ToModel(),
+		Facts:    facts,
+		Optional: h.SoftDependencies,
+		Instant:  h.InstantFailover,
+		Assumed:  res.Assumed,
+	}
 }
 
 // without returns the names that are not in others, or nil.

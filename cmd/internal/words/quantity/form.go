@@ -73,7 +73,7 @@ func (d Detail) InProse(v model.Value) string {
 	if f := d.format(v); f.form != Unknown {
 		return f.text
 	}
-	return formatInFull(v).text
+	return formatInFull(v.AsPrinted()).text
 }
 
 // Column formats the values of one column of a table. A value that is not finite gets an empty cell.
@@ -89,6 +89,7 @@ func (d Detail) Column(values []model.Value) []string {
 
 // format writes v with the detail d, and returns the form that it chose.
 func (d Detail) format(v model.Value) formatted {
+	v = v.AsPrinted()
 	full := formatInFull(v)
 	switch {
 	case d == Full || full.form == Plain:

@@ -149,6 +149,7 @@ func Of(r *model.Result, m model.Measure) string {
 
 // InNines converts an availability and its interval to a number of nines, -log10(1 - v).
 func InNines(v model.Value) model.Value {
+	v = v.AsPrinted()
 	q := v.Not() // the unavailability; its upper bound gives the lower bound of the nines
 	v.Measure = model.Nines
 	v.Value = -math.Log10(q.Value)

@@ -125,6 +125,7 @@ func isWithin(v model.Value, limit float64) bool {
 // WrittenError returns the relative error of the number that [Shown] writes for a time or a probability. It is 0 if
 // all digits are correct, and infinite if the error is large or unknown.
 func WrittenError(v model.Value) float64 {
+	v = v.AsPrinted()
 	i := intervalOf(v)
 	switch form := FormOf(v); {
 	case form == Plain:
@@ -209,7 +210,8 @@ func roughInterval(v model.Value) interval {
 //
 // For a measure near 1, such as availability, x is the complement.
 func Derived(source model.Value, m model.Measure, x float64) model.Value {
-	v := model.Value{Measure: m, Value: x, Method: model.Approximate}
+	source = source.AsPrinted()
+	v := model.Value{Measure: m, Value: x, Method: model.Approximate, Assumed: source.Assumed}
 	switch form := FormOf(source); {
 	case x == 0 || form == Plain && (!Bounded(source) || intervalOf(source).relativeError() <= negligibleError):
 		v.Method = model.Exact
@@ -232,6 +234,7 @@ func Derived(source model.Value, m model.Measure, x float64) model.Value {
 // quiet part stays as it is. Another gets ApproxSign instead of its range, if its error is small beside total. ok
 // reports whether either applies.
 func AsPartOf(v, total model.Value) (part model.Value, ok bool) {
+	total = total.AsPrinted()
 	switch {
 	case total.Simplified || !isWithin(v, roughError):
 		return v, false

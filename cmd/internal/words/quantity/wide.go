@@ -71,9 +71,19 @@ func wideNearOne(v model.Value) string {
 
 // wideTimes writes two times in seconds, each in its own unit: "24 min – 18 h".
 func wideTimes(low, high float64) string {
-	write := func(seconds float64, dir direction) string {
-		name, unit := TimeUnit(seconds)
-		return plainScale.formatBound(seconds/unit, minDigits, dir) + " " + name
+	return joinBounds(timeBound(low, roundDown), timeBound(high, roundUp))
+}
+
+// BoundsInProse writes both bounds of a time, or of a probability near 1, rounded outward: "12 min and 1.9 d".
+func BoundsInProse(v model.Value) string {
+	if v.Measure.NearOne() {
+		return AtLeast(model.Prob{P: v.Low, Q: v.Complement.High}) + " and " + AtMost(model.Prob{P: v.High, Q: v.Complement.Low})
 	}
-	return joinBounds(write(low, roundDown), write(high, roundUp))
+	return timeBound(v.Low, roundDown) + " and " + timeBound(v.High, roundUp)
+}
+
+// timeBound writes a time in seconds with two digits, rounded in the direction dir.
+func timeBound(seconds float64, dir direction) string {
+	name, unit := TimeUnit(seconds)
+	return plainScale.formatBound(seconds/unit, minDigits, dir) + " " + name
 }

@@ -19,6 +19,9 @@ type Accuracy struct {
 	Bounded     bool // some value is written with "<" or ">"
 	Unknown     bool // some value is written as "unknown", because its range is too wide
 
+	Assumed    bool   // some value holds only for an assumed repair time
+	Assumption string // see AssumptionOf
+
 	Calculated bool    // some value comes from the solver
 	Simulated  []Shown // the values that come from a simulation
 	Intervals  []Shown // the simulated values that are written with their confidence interval
@@ -55,6 +58,7 @@ func downtimeAccuracyOf(shown []Shown, jointFactor float64) *downtimeAccuracy {
 	var others []float64
 	for _, v := range shown {
 		switch form := v.Form(); {
+		case !v.Assumed && v.Note == model.AssumedRepair.Note() && shown[0].Assumed: // the range of an undecided row
 		case !v.isDowntime():
 			d.alone = d.alone && form != quantity.Quiet
 		case v.Service == lead:
@@ -99,10 +103,20 @@ func toWithin(simulated bool, percent int) string {
 	return fmt.Sprintf("calculated to within %d %%", percent)
 }
 
+// asPrinted returns a copy of shown in which each value has the bounds that are printed.
+func asPrinted(shown []Shown) []Shown {
+	shown = slices.Clone(shown)
+	for i := range shown {
+		shown[i].Value = shown[i].AsPrinted()
+	}
+	return shown
+}
+
 // AccuracyOf returns the accuracy of an output that shows the given values, the answer first.
 func AccuracyOf(shown []Shown) Accuracy {
-	a := Accuracy{hasWindowShare: slices.Contains(shown, WindowShare())}
-	shown = lists.Filter(shown, func(v Shown) bool { return !v.isWindowShare })
+	a := Accuracy{hasWindowShare: slices.Contains(shown, WindowShare()), Assumption: AssumptionOf(shown)}
+	shown = lists.Filter(asPrinted(shown), func(v Shown) bool { return !v.isWindowShare })
+	a.Assumed = slices.ContainsFunc(shown, func(v Shown) bool { return v.Assumed })
 	simulated := map[string]bool{} // the services that have a quiet simulated value
 	for _, v := range shown {
 		if v.isSimulated() && !v.Derived && v.Form() == quantity.Quiet {
@@ -157,6 +171,9 @@ func (a Accuracy) unmarked() string {
 	case a.Within == 0 && !a.Exact:
 		return ""
 	case a.Within == 0 && (d == nil || d.within == 0):
+		if a.Assumed {
+			return "exact for the assumed outages"
+		}
 		return "exact for these inputs"
 	case a.Within == 0:
 		return d.phrase() + ", other values exact"
@@ -195,6 +212,9 @@ func (a Accuracy) Sentences() string {
 	var sentences []string
 	if a.Within > 0 || a.Exact {
 		sentences = append(sentences, UpperFirst(a.Phrase())+".")
+	}
+	if a.Assumption != "" {
+		sentences = append(sentences, a.Assumption)
 	}
 	if a.hasWindowShare {
 		sentences = append(sentences, "The share of missed windows is simulated.")

@@ -13,6 +13,7 @@ import (
 // service, unless it is smaller than the error of total. Its error is then unknown. A simulated cause has its own
 // confidence interval. It is marked as approximate if that interval is wide; see quantity.AsPartOf.
 func causeAmount(c judge.Cause, total model.Value) model.Value {
+	total = total.AsPrinted()
 	rough := model.Value{Measure: model.Downtime, Method: model.Approximate, Value: c.Down}
 	if !c.Simulated() {
 		v := quantity.Derived(total, model.Downtime, c.Down)
@@ -42,6 +43,7 @@ func DerivedFrom(total model.Value) Shown {
 // finite, has only one bound, or has bounds that are far apart.
 func CauseDowntime(c judge.Cause, total model.Value) model.Value {
 	const widest = 1.25 // ratio between the bounds of the total
+	total = total.AsPrinted()
 	form := quantity.FormOf(total)
 	farApart := total.Bounded && total.High > widest*total.Low
 	if form == quantity.Missing || form.IsBound() || farApart {

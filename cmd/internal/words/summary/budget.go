@@ -22,6 +22,7 @@ func AllowedDowntime(m model.Measure, atLeast bool, bound, year float64) (second
 // text is "" if the downtime is not finite, the budget is not positive, or the downtime does not clearly lie on one side
 // of the budget. amount is the time that the text is about: the excess or the downtime.
 func ErrorBudget(downtime model.Value, allowed float64) (text string, amount model.Value) {
+	downtime = downtime.AsPrinted()
 	low, high := downtime.Bounds().Low, downtime.Bounds().High
 	switch {
 	case !quantity.Finite(downtime.Value) || !(allowed > 0): // the negation also catches NaN

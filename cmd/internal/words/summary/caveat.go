@@ -19,7 +19,7 @@ type Caveat struct {
 // only if a service has more than nine nines, because the note may be about a dependency whose downtime is negligible.
 func CaveatOf(diagnostics []model.Diagnostic, services ...Service) Caveat {
 	return caveatOf(diagnostics, slices.ContainsFunc(services, func(s Service) bool {
-		known := s.withoutUnknown(quantity.Brief)
+		known := s.asPrinted(quantity.Brief)
 		return ExceedsNineNines(&known.Result)
 	}))
 }

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"math"
+	"strings"
 
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
@@ -35,7 +36,7 @@ type KeyNumbers struct {
 // The likely range, the cost and other facts that only some services have go into Lines.
 func KeyNumbersOf(service *Service, m model.Measure, opts Options) KeyNumbers {
 	// The builder collects the lines, and records which values are shown.
-	known := service.withoutUnknown(quantity.Brief)
+	known := service.asPrinted(quantity.Brief)
 	b := &builder{service: &known}
 	b.Measure = m
 	var k KeyNumbers
@@ -109,6 +110,7 @@ const (
 // Plainly writes a value for a sentence. To avoid an exponent, it writes a tiny positive downtime as "under 1 ms" and a
 // huge time as "over 999 billion y". Any other value gets the usual format of a summary.
 func Plainly(v model.Value) string {
+	v = v.AsPrinted()
 	// If a value has bounds, they must be beyond the limit too.
 	highest := max(v.Value, v.High) // High is 0 if v has no bounds
 	if v.Measure == model.Downtime && v.Value > 0 && highest < shortestDowntime {
@@ -163,7 +165,7 @@ func (b *builder) downtimeNumber() KeyNumber {
 	case weighted:
 		n.Detail = "weighted by failed requests"
 	}
-	n.Detail = commaList(n.Detail, b.assumedDowntime())
+	n.Detail = commaList(n.Detail, strings.Join(b.assumedDowntime("outages"), " "))
 	return n
 }
 

@@ -96,7 +96,7 @@ func WithoutHarmless(notes []model.Diagnostic, shown []Shown) []model.Diagnostic
 	mayMatter := len(shown) == 0 || slices.ContainsFunc(shown, func(v Shown) bool {
 		_, isAffected := model.ApproximationOf(v.Note)
 		isDowntime := v.Measure == model.Availability || v.Measure.Basis() == model.Unavailability
-		return isAffected && (isDowntime || v.Simplified)
+		return (isAffected || v.Assumed) && (isDowntime || v.Simplified)
 	})
 	return slices.DeleteFunc(slices.Clone(notes), func(d model.Diagnostic) bool { return d.Approximates && !mayMatter })
 }
@@ -144,9 +144,10 @@ func AbsenceNotes(results []model.Result, wanted func(service string, m model.Me
 // explanation share a note. A value that is quiet, or correct to the digits printed, needs none.
 func ValueNotes(shown []Shown) []model.Diagnostic {
 	var explained []Shown
-	for _, v := range shown {
+	for _, v := range asPrinted(shown) {
 		isUnmarked := v.Form() == quantity.Plain || v.Form() == quantity.Quiet
-		if v.NoteCode() != "" && (v.Method == model.Exact || !isUnmarked) {
+		hasOwnNote := v.Note == model.AssumedRepair.Note() // N342
+		if v.NoteCode() != "" && !hasOwnNote && (v.Method == model.Exact || !isUnmarked) {
 			explained = append(explained, v)
 		}
 	}

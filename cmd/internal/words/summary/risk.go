@@ -18,7 +18,7 @@ const notableUnpaged = 0.01
 // see WindowShare. If the verdict on the SLO already shows a simulated share of windows, set showsWindows to leave out a
 // second estimate.
 func RiskLines(r *judge.Risk, detail quantity.Detail, showsWindows bool) []string {
-	result := r.Result()
+	result := r.Result().AsPrinted()
 	missed, known := result.Find(model.WindowMiss)
 	if !known {
 		return []string{"missed windows and pages " + obstacleText(r)}
@@ -35,7 +35,7 @@ func RiskLines(r *judge.Risk, detail quantity.Detail, showsWindows bool) []strin
 
 // BriefRisk returns the phrase that a summary adds to the verdict on the SLO. It is "" if the missed windows are unknown.
 func BriefRisk(r *judge.Risk) string {
-	result := r.Result()
+	result := r.Result().AsPrinted()
 	if missed, known := result.Find(model.WindowMiss); known && !missed.Simplified {
 		return MissedWindows(missed, quantity.Brief)
 	}

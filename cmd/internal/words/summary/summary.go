@@ -35,7 +35,8 @@ type Shown struct {
 	Derived bool            // the value was calculated from another value that is shown; see quantity.Derived
 	Pos     model.Pos       // of the requirement that shows the value, if any
 
-	isWindowShare bool // see WindowShare
+	isWindowShare    bool // see WindowShare
+	statesAssumption bool // it is in a summary that names the assumed outages
 }
 
 // WindowShare stands for a simulated share of windows in words, as in "about 15 % of months". The words give its
@@ -68,7 +69,7 @@ type Options struct {
 // Of returns the summary of one service. The headline and the first lines are about reliability, durability or
 // availability, whichever [Measure] chooses. Optional lines follow, such as the likely range and the cost.
 func Of(service Service, opts Options) Summary {
-	service = service.withoutUnknown(opts.Detail)
+	service = service.asPrinted(opts.Detail)
 	b := &builder{service: &service}
 	b.manyNines = ExceedsNineNines(&service.Result)
 	b.detail = opts.Detail
@@ -98,6 +99,7 @@ func (b *builder) addFacts(opts Options) (sampled bool) {
 	b.causeLine = len(b.Lines)
 	b.addUncounted(opts)
 	b.addCost()
+	b.addAssumption()
 	return sampled
 }
 
@@ -156,6 +158,7 @@ const minChance = 1e-4
 // their confidence interval. A probability such as availability that is extremely close to 0 or 1 becomes a limit, with
 // "under" or "over".
 func inSentence(v model.Value, detail quantity.Detail) string {
+	v = v.AsPrinted()
 	if v.Measure == model.Nines && detail.FormOf(v) == quantity.Simulated && quantity.Bounded(v) {
 		return writeSimulatedNines(v)
 	}
@@ -275,6 +278,9 @@ func ninesOfDurability(loss model.Value) model.Value {
 	return v
 }
 
+// TimeToFailureLabel is the Label of the Line for the MTTF.
+const TimeToFailureLabel = "Time to failure"
+
 // addTimeToFailure adds the line for the MTTF, if that is defined for the service.
 func (b *builder) addTimeToFailure() {
 	if !b.service.Target.Defines(model.MTTF) {
@@ -287,7 +293,7 @@ func (b *builder) addTimeToFailure() {
 	if isKnown && first.Bounds().Low*outages.Bounds().Low > clearlyMore*model.Year {
 		suffix += "; later outages come sooner"
 	}
-	b.addMeanTime("Time to failure", model.MTTF, suffix)
+	b.addMeanTime(TimeToFailureLabel, model.MTTF, suffix)
 }
 
 // addMeanTime adds a line with the mean time m and suffix. If m is unknown or infinite, the line explains why instead.
@@ -361,17 +367,11 @@ func (b *builder) addDowntime() {
 	} else {
 		b.addLine("Downtime", text+",", "weighted by failed requests")
 	}
-	if assumed := b.assumedDowntime(); assumed != "" {
-		b.addLine("", "("+assumed+")")
+	if phrases := b.assumedDowntime("they"); phrases != nil {
+		phrases[0] = "(" + phrases[0]
+		phrases[len(phrases)-1] += ")"
+		b.addLine("", phrases...)
 	}
-}
-
-// assumedDowntime returns a phrase with one value from a range of downtimes that is due to missing repair times, or "".
-func (b *builder) assumedDowntime() string {
-	if v, _ := b.service.finiteValue(model.Downtime); v.SpansCases() && v.Note == model.AssumedRepair.Note() {
-		return quantity.Duration(v.Value) + " if each missing repair time is 1 h"
-	}
-	return ""
 }
 
 // smallestRate is the lowest number of outages per year that needs no exponent.
@@ -477,19 +477,23 @@ func (b *builder) addWrongAnswersAndMaintenance() {
 
 // addUncounted adds the line for what the result leaves out, if anything.
 func (b *builder) addUncounted(opts Options) {
-	var text []string
+	var items [][]string // the phrases of each
+	if b.service.Instant != "" && b.Measure == model.Availability {
+		items = append(items, []string{b.service.Instant})
+	}
 	if b.service.Optional != nil {
-		text = []string{"outages of " + model.JoinNames(b.service.Optional), "(optional)"}
+		items = append(items, []string{"outages of " + model.JoinNames(b.service.Optional), "(optional)"})
 	}
 	if _, known := b.service.Find(model.Unavailability); known && opts.OnlyMachines && b.Measure == model.Availability {
-		if text != nil {
-			text[len(text)-1] += ";"
-		}
-		text = append(text, "bad deploys and other incidents, which often take hours")
+		items = append(items, []string{"bad deploys and other incidents, which often take hours"})
 	}
-	if text != nil {
-		b.addLine("Not counted", text...)
+	if items == nil {
+		return
 	}
+	for _, phrases := range items[:len(items)-1] {
+		phrases[len(phrases)-1] += ";"
+	}
+	b.addLine("Not counted", slices.Concat(items...)...)
 }
 
 // addCost adds the line for the monthly cost of running the service and of its downtime, if either is known.

@@ -111,7 +111,7 @@ func (r *Reporter) drawnOnceWarning(t *structure.Target) string {
 		model.JoinNames(drawn))
 	members := findOnDemandGate(r.Sys, t.Target.Node)
 	if members == "" {
-		return text + " (add a typical outage length, such as `repair 1h`)"
+		return text + " (add a mean outage length, such as `repair 1h`)"
 	}
 	name := unusedNodeName(r.Sys, "on-demand")
 	declaration := fmt.Sprintf("standby %s { (%s) }", name, members)

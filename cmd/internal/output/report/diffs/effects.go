@@ -351,6 +351,9 @@ func (c *resultChange) changeSize(m model.Measure, change float64) model.Value {
 	size := model.Value{Measure: m, Value: math.Abs(change), Method: model.Exact}
 	was, _ := c.Before.Find(m)
 	is, _ := c.After.Find(m)
+	if usual := judge.Compare(was.AsPrinted(), is.AsPrinted(), nil); cmp.Or(was.Usual, is.Usual) != nil && usual.Trend.Moved() {
+		return report.SizeOf(m, usual.Estimate)
+	}
 	var low, high float64
 	switch {
 	case c.Interval != nil && m == model.Downtime:

@@ -8,6 +8,8 @@ import (
 	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/safe"
+	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 
@@ -48,7 +50,16 @@ func (s *Sweep) Chart() *chart.Curves {
 		}
 		return !slices.ContainsFunc(s.Points[point].Results, isDrawn)
 	}
-	g.SetVerdicts(whole.pointsWith(model.Fail, isUndrawn), whole.pointsWith(model.Undecided, isUndrawn))
+	var shown []summary.Shown
+	for _, p := range s.Points {
+		for _, r := range p.Results {
+			if v, known := r.Measures.Find(measure); known && slices.Contains(services, r.Name) {
+				shown = append(shown, summary.Shown{Service: r.Name, Value: v})
+			}
+		}
+	}
+	doubt := safe.Text(summary.AssumptionOf(shown)) + " " + whole.pointsWith(model.Undecided, isUndrawn)
+	g.SetVerdicts(whole.pointsWith(model.Fail, isUndrawn), strings.TrimSpace(doubt))
 	return g
 }
 
