@@ -77,19 +77,27 @@ func (src *Source) variations(b *builder, opts Options) []variation {
 
 	var repairs []func(*variation)
 	if b.Graph.Assumed.Unrepaired != nil && opts.Repair == 0 {
-		for _, seconds := range lower.RepairCases(slices.Max(slices.Collect(maps.Values(b.Graph.Unrepaired)))) {
+		equal := lower.RepairCases(slices.Max(slices.Collect(maps.Values(b.Graph.Unrepaired))))
+		var unequal []map[string]float64
+		mixes, _ := b.Graph.RepairMixes()
+		for _, mix := range mixes {
+			if times := slices.Compact(slices.Sorted(maps.Values(mix))); len(times) > 1 {
+				unequal = append(unequal, mix)
+			} else if len(times) == 1 && !slices.Contains(equal, times[0]) {
+				equal = append(equal, times[0])
+			}
+		}
+		for _, seconds := range equal {
 			repairs = append(repairs, func(v *variation) {
 				v.Repair = seconds
 				v.key.Repair = seconds
 			})
 		}
-		unequal, _ := b.Graph.UnequalRepairCases()
-		for _, short := range unequal {
+		for _, mix := range unequal {
 			repairs = append(repairs, func(v *variation) {
-				v.Repair = model.LongestRepair
-				v.Short = short
-				v.key.Repair = model.LongestRepair
-				v.key.Variant += fmt.Sprint(" short ", short)
+				v.Mix = mix
+				v.key.Repair = slices.Max(slices.Collect(maps.Values(mix)))
+				v.key.Variant += fmt.Sprint(" ", mix)
 			})
 		}
 	}
@@ -175,7 +183,7 @@ func (src *Source) addCases(b *builder, opts Options) {
 			valid = append(valid, v)
 			graphs = append(graphs, other.Graph)
 			if i > 0 {
-				add(v.key, other.Sys, v.differsBy, func(int) bool { return true })
+				add(v.key, other.Sys, v.differsBy, func(i int) bool { return !b.repeatsEqualTimes(v.Mix, &sys.Targets[i]) })
 			}
 		case v.src == src: // A reading that is no valid model is no case.
 			add(v.key, nil, v.differsBy, func(i int) bool { return b.firstTaken(&sys.Targets[i], v.differsBy) != nil })
@@ -183,11 +191,12 @@ func (src *Source) addCases(b *builder, opts Options) {
 	}
 	if len(b.Graph.Unrepaired) > 0 {
 		isRepair := func(s lower.Shortcut) bool { return s == lower.MissingRepairTime }
-		lacksTimes := func(i int) bool { return b.unrepairedBelow(&sys.Targets[i]) != nil }
 		if b.Graph.Assumed.Unrepaired == nil { // They could not be assumed.
-			add(model.Case{}, nil, isRepair, lacksTimes)
-		} else if _, isComplete := b.Graph.UnequalRepairCases(); !isComplete && opts.Repair == 0 {
-			add(model.Case{Repair: model.LongestRepair, Variant: " unequal"}, nil, isRepair, lacksTimes)
+			add(model.Case{}, nil, isRepair, func(i int) bool { return b.unrepairedBelow(&sys.Targets[i]) != nil })
+		} else if _, unbounded := b.Graph.RepairMixes(); unbounded != nil && opts.Repair == 0 {
+			add(model.Case{Repair: model.LongestRepair, Variant: " unequal"}, nil, isRepair, func(i int) bool {
+				return slices.ContainsFunc(b.unrepairedBelow(&sys.Targets[i]), func(name string) bool { return slices.Contains(unbounded, name) })
+			})
 		}
 	}
 	for k, v := range valid {
@@ -226,6 +235,18 @@ func (src *Source) addCases(b *builder, opts Options) {
 			}
 		}
 	}
+}
+
+// repeatsEqualTimes reports whether mix gives all parts of t the shortest repair time, or all the longest.
+func (b *builder) repeatsEqualTimes(mix map[string]float64, t *model.Target) bool {
+	if mix == nil {
+		return false
+	}
+	var times []float64
+	for _, name := range b.unrepairedBelow(t) {
+		times = append(times, mix[name])
+	}
+	return times == nil || slices.Max(times) == model.ShortestRepair || slices.Min(times) == model.LongestRepair
 }
 
 // assumptionOf returns why t has a case of the selected shortcuts. Without a selection, that is its own approximation.

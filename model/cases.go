@@ -165,3 +165,16 @@ func (r Result) AsPrinted() Result {
 	}
 	return r
 }
+
+// littleEffect ends the Note of a value that an approximation hardly changes.
+const littleEffect = ", which has little effect"
+
+// RestsOnAssumedRepairs reports whether the Note of v is about missing repair times.
+func (v Value) RestsOnAssumedRepairs() bool {
+	return v.Note == AssumedRepair.Note() || v.Note == AssumedRepair.Note()+littleEffect
+}
+
+// AssumesRepairs reports whether some part of s has an assumed repair time.
+func (s *System) AssumesRepairs() bool {
+	return slices.ContainsFunc(s.Parts, func(p Part) bool { return p.AssumedRepair })
+}

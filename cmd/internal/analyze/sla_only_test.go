@@ -26,6 +26,8 @@ func slaOnlyDesign(r *rand.Rand) string {
 		"service eu { needs a }  service us { needs b }  standby db { eu, us"+failover+" }\n",
 		"service db { needs any of (a, b)"+failover+" }\n",
 		"service db { runs a  needs b to start }\n",
+		"service eu { needs a tolerates 15m }  service us { needs b }  standby db { eu, us"+failover+" }\n",
+		"standby db { a x 2"+failover+"  needs b }\n",
 	) + "service app { needs edge, db" + pick("", " tolerates 10m", " hits 30%") + "  runs vm x 2" +
 		pick("", " health check every 30s fall 2", "  maintenance every 30d for 10m rolling") + " }\n"
 }
@@ -69,6 +71,33 @@ func TestSLAsAlone(t *testing.T) {
 			other := withRepairs(text, seconds)
 			if v := unavailabilityOfApp(t, other); !overlap(got.Bounds(), v.Bounds()) {
 				t.Errorf("the range %+v lacks %+v, of:\n%s", got.Bounds(), v.Bounds(), other)
+			}
+		}
+	}
+}
+
+// TestRangeHoldsUnequalRepairs has models whose extremes need other repair times than the same for all, in minutes.
+func TestRangeHoldsUnequalRepairs(t *testing.T) {
+	const pairs = "component a { availability 99.9%? }  component b { availability 97%? }\n"
+	for t, c := range modeltest.Rows(t, 1, []struct {
+		text    string
+		minutes [][2]float64
+	}{
+		{"standby app { a x 2  switch 1m  needs b }", [][2]float64{{5, 1440}, {1440, 5}}},
+		{"standby x { a x 2  switch 10m }  standby y { b x 2  switch 10s }  service app { needs x tolerates 1m, y tolerates 10m }",
+			[][2]float64{{5, 1440}, {1440, 5}}},
+		{"standby x { a x 2  switch 3h }  standby y { b x 2  detect fixed(30m) switch 4h }  service app { needs x, y }",
+			[][2]float64{{5, 30}}},
+		{"service e { needs a tolerates 15m }  standby app { e x 2  switch 1h }  system other = b", [][2]float64{{15, 15}}},
+	}) {
+		got := unavailabilityOfApp(t, strings.ReplaceAll(pairs+c.text, "?", ""))
+		for _, minutes := range c.minutes {
+			text := pairs + c.text
+			for _, m := range minutes {
+				text = strings.Replace(text, "?", fmt.Sprintf(" repair %gm", m), 1)
+			}
+			if v := unavailabilityOfApp(t, text).Bounds(); v.High < got.Low || v.Low > got.High || !got.SpansCases() {
+				t.Errorf("the range %+v lacks %+v, of:\n%s", got.Bounds(), v, text)
 			}
 		}
 	}

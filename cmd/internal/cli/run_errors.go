@@ -89,7 +89,7 @@ func (p *Program) RejectFiles(files []string, diagnostics ...model.Diagnostic) e
 // For an invalid requirement, the help also says that the requirement is skipped.
 func (p *Program) ShowDiagnostics(diagnostics []model.Diagnostic, least model.Severity) {
 	var shown []model.Diagnostic
-	for _, d := range summary.WithoutImplied(diagnostics) {
+	for _, d := range summary.OnceEach(summary.WithoutImplied(diagnostics)) {
 		if d.Severity > least { // A higher value is less severe.
 			continue
 		}

@@ -56,6 +56,11 @@ func MetRepairTimes(sys *model.System, v *model.Verdict, decide func(seconds flo
 	if from > model.ShortestRepair && trials[len(trials)-1].isMet {
 		met = append(met, RepairSpan{From: from, To: model.LongestRepair})
 	}
+	// No common time stands for unequal ones, unless those are all shorter than the times that meet the requirement.
+	mayMiss := func(c model.Case) bool { return c.Variant != "" && (len(met) != 1 || c.Repair > met[0].From) }
+	if slices.ContainsFunc(sys.CasesOf(v.Requirement.Target), mayMiss) {
+		return nil
+	}
 	return met
 }
 
@@ -73,8 +78,10 @@ func repairTrials(sys *model.System, v *model.Verdict) []repairTrial {
 	trials := []repairTrial{usual}
 	for k, c := range cases {
 		trial, isKnown := newRepairTrial(c.Repair, v.InCases[k])
-		ok = ok && isKnown && c.Variant == "" // No common time stands for unequal ones.
-		trials = append(trials, trial)
+		ok = ok && isKnown && (c.Variant == "" || c.Repair < model.LongestRepair)
+		if c.Variant == "" {
+			trials = append(trials, trial)
+		}
 	}
 	if !ok {
 		return nil

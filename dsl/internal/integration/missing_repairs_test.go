@@ -2,6 +2,7 @@ package integration
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -73,6 +74,8 @@ func TestAssumedRepairIsAnHour(t *testing.T) {
 	for _, text := range []string{
 		"component a, b { availability 99%? }  standby s { a, b  switch 10m }",
 		"component b { availability 99%? }  standby s { own, b  switch 10m  hot }",
+		"component a { availability 100%? }  standby s { a, own  switch 10m }",
+		"component a { availability 100%? }  standby s { own, a  switch 10m }",
 		"component a { unavailability 1%? }  component b { unavailability 2% }  standby s { a, b  switch 10m }",
 		"component b { availability 99% }  standby s { own, b  switch 10m  warm 50% }",
 		"component b { unavailability 1%? }  standby s { 2 of (own, own2, b)  switch 10m }",
@@ -100,7 +103,7 @@ func TestAssumedRepairIsAnHour(t *testing.T) {
 		}
 		got, _ := new(solve(t, sys)).Find(model.Unavailability)
 		want, _ := new(solveText(t, common+strings.ReplaceAll(text, "?", " repair 1h"))).Find(model.Unavailability)
-		if !isNear(got.Value, want.Value) || slices.ContainsFunc(sys.Cases, func(c model.Case) bool { return c.System == nil }) {
+		if math.Abs(got.Value-want.Value) > 1e-9*want.Value || slices.ContainsFunc(sys.Cases, func(c model.Case) bool { return c.System == nil }) {
 			t.Errorf("%s: got %g with the cases %v, want %g", text, got.Value, sys.Cases, want.Value)
 		}
 		if isAssumed := strings.Contains(text, "9%?") || strings.Contains(text, "1%?"); (sys.Cases != nil) != isAssumed {
@@ -119,41 +122,54 @@ func TestSpareWithAvailabilityRuns(t *testing.T) {
 	}
 }
 
-// TestUnequalRepairCases lists the parts that get short outages in the cases with unequal repair times.
-func TestUnequalRepairCases(t *testing.T) {
-	const parts = "component a, b, c { availability 99% }  component own { fails every 9d repair 1h }\n"
-	for text, want := range map[string][]string{
-		"standby s { a, b  switch 1m }":                                                   nil,
-		"standby s { 2 of a x 3  switch 1m  cold }":                                       nil,
-		"standby s { 2 of (own, a, b)  cold }":                                            {"[a]", "[b]"},
-		"standby s { a, b  switch 1m }  require s.mean_outage <= 1h":                      {"[a]", "[b]"},
-		"standby s { own, b  switch 1m }  require s.mean_outage <= 1h":                    nil,
-		"standby g { a, own }  standby h { b, c }  service s { needs g, h tolerates 1m }": {"[a]", "[b c]"},
-		"service s { runs a  needs b to start }":                                          {"[a]", "[b]"},
-		"service t { runs b  needs c to start }  service s { runs a  needs t to start }":  {"[a]", "[c b]", "unknown"},
+// TestRepairMixes lists the cases of s with unequal repair times, each as the minutes of its declarations.
+func TestRepairMixes(t *testing.T) {
+	const parts = "component a, b, c, d, e, f { availability 99% }  component own { fails every 9d repair 1h }\n"
+	const two = "standby g { a, b  switch 1m }  standby h { c x 2  switch 1m }  "
+	many := "service s { needs a tolerates 1m, b tolerates 1m, c tolerates 1m, d tolerates 1m, e tolerates 1m, f tolerates 1m }\n" +
+		"shock every 1y hits a, b, c, d, e, f each 1% repair 1h"
+	for text, want := range map[string]string{
+		two + "service s { needs g, h }":                                  "",
+		two + "service s { needs g, h }  require s.mean_outage <= 1h":     "[5 5 1440][1440 1440 5]",
+		two + "service s { needs g, h tolerates 1m }":                     "[5 5 1440][1440 1440 5]",
+		two + "service s { needs g }  service t { needs h tolerates 1m }": "",
+		"standby s { a, b  switch 1m }  require s.mean_outage <= 1h":      "",
+		"standby s { 2 of a x 3  switch 1m  cold }":                       "",
+		"standby s { 2 of (own, a, b)  cold }":                            "[5 1440][1440 5]",
+		"standby s { a x 2  switch 1m  needs b }":                         "[1440 5][5 1440]",
+		"service s { runs a  needs b to start }":                          "[1440 5][5 1440]",
+		many:                                                              "unknown",
+
+		// With a fixed detection D and a switch S, the cost peaks at DS / (D + S).
+		"standby g { a x 2  switch 1m }  standby h { b x 2  detect fixed(1h) switch 1h }  service s { needs g, h }": "[5 30]",
+		"standby g { a x 2  switch 1m }  standby h { b x 2  detect 1h switch 1h }  service s { needs g, h }":        "",
 	} {
 		sys, err := compile(parts + text)
 		if err != nil {
 			t.Fatalf("%s: %v", text, err)
 		}
 		var got []string
-		for _, c := range sys.Cases {
+		for _, c := range sys.CasesOf(slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == "s" })) {
 			if c.System == nil {
 				got = append(got, "unknown")
 				continue
 			}
-			var short []string
+			minutes := map[string]float64{}
 			for _, p := range c.System.Parts {
-				if p.AssumedRepair && p.DeclaredModes()[0].Repair.Mean() == model.ShortestRepair {
-					short = append(short, p.Template)
+				if p.AssumedRepair {
+					minutes[p.Template] = math.Round(p.DeclaredModes()[0].Repair.Mean() / 60)
 				}
 			}
+			var all []float64
+			for _, name := range slices.Sorted(maps.Keys(minutes)) {
+				all = append(all, minutes[name])
+			}
 			if c.Variant != "" {
-				got = append(got, fmt.Sprint(short))
+				got = append(got, fmt.Sprint(all))
 			}
 		}
-		if !slices.Equal(got, want) {
-			t.Errorf("%s: got %q, want %q", text, got, want)
+		if wanted := strings.SplitAfter(want, "]"); strings.Join(slices.Sorted(slices.Values(got)), "") != strings.Join(slices.Sorted(slices.Values(wanted)), "") {
+			t.Errorf("%s: got %s, want %s", text, got, want)
 		}
 	}
 }

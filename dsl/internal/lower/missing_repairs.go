@@ -92,10 +92,7 @@ func (l *Graph) AssumeRepairs() {
 
 // assumeRepair gives p the repair time of l.Assumed, and marks it as assumed.
 func (l *Graph) assumeRepair(p *model.Part) {
-	seconds := cmp.Or(l.Assumed.Repair, model.UsualRepair)
-	if slices.Contains(l.Assumed.Short, model.Unindexed(p.Name)) {
-		seconds = model.ShortestRepair
-	}
+	seconds := cmp.Or(l.Assumed.Mix[model.Unindexed(p.Name)], l.Assumed.Repair, model.UsualRepair)
 	p.AssumedRepair = true
 	p.StatedDown = p.Static.Q
 	GiveRepair(p, seconds)
@@ -112,6 +109,14 @@ func GiveRepair(p *model.Part, seconds float64) {
 	}}
 	p.Automaton = model.NewAutomaton(p.Modes)
 	p.Static = nil
+}
+
+// DropPerfectAvailability turns a part with an availability of 100% into one that never fails, which needs no repair time.
+func DropPerfectAvailability(p *model.Part) {
+	if p.Static != nil && p.Static.Q == 0 {
+		p.Static = nil
+		p.Automaton = model.NewAutomaton(nil)
+	}
 }
 
 // assumedNames returns the names, without indexes, of those parts that have an assumed repair time.

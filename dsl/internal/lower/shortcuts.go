@@ -159,9 +159,9 @@ func (s Shortcut) Needs(lean Lean) bool {
 // Assumptions select the case that the passes build. The zero value is the model as it was written.
 type Assumptions struct {
 	Lean       Lean
-	Unrepaired map[string]bool // by name: the parts with only an availability that get the time Repair
-	Repair     float64         // in seconds
-	Short      []string        // the names, without indexes, of those that get model.ShortestRepair instead
+	Unrepaired map[string]bool    // by name: the parts with only an availability that get the time Repair
+	Repair     float64            // in seconds
+	Mix        map[string]float64 // by name without indexes: the times in place of Repair
 }
 
 // A Taken is a shortcut at one place of a model.

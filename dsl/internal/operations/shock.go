@@ -7,6 +7,7 @@ import (
 
 	"nines/dsl/internal/eval"
 	"nines/dsl/internal/inspect"
+	"nines/dsl/internal/lower"
 	"nines/dsl/syntax"
 	"nines/model"
 	"nines/model/dist"
@@ -95,10 +96,7 @@ func (b *Builder) ReadShock(s *syntax.Shock) {
 		return
 	}
 	for _, part := range t.parts {
-		if p := &b.Sys.Parts[part]; p.Static != nil { // With an availability of 100%, it has no other outages.
-			p.Static = nil
-			p.Automaton = model.NewAutomaton(nil)
-		}
+		lower.DropPerfectAvailability(&b.Sys.Parts[part])
 	}
 	b.shocks = append(b.shocks, t)
 }

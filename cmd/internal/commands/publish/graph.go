@@ -13,7 +13,6 @@ import (
 	"nines/cmd/internal/output/diagram"
 	"nines/cmd/internal/output/present"
 	"nines/cmd/internal/words/summary"
-	"nines/model"
 )
 
 // graphFlags holds the flags of `nines graph`.
@@ -104,7 +103,7 @@ func graph(p *cli.Program, files []string, f *graphFlags) error {
 	if text >= 0 {
 		caption.SetTitle(cmp.Or(f.Title, caption.Head))
 		title := caption.Title()
-		if slices.ContainsFunc(a.System.Targets, func(t model.Target) bool { return t.Assumes.Repairs }) { // There are no footnotes.
+		if a.System.AssumesRepairs() { // There are no footnotes.
 			title += ". " + summary.AssumesUsualOutages
 		}
 		return p.Write(f.File, []byte(diagram.TextFormats[text].Text(g, title)))

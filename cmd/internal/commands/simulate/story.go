@@ -65,6 +65,7 @@ func (s *simulation) writeTimeline() error {
 	r := events.NewStory(s.analyzer.Name(), s.analyzer.System.Title, s.seed, story)
 	r.Typical = s.story.Value == storyTypical
 	r.Steady = isSteady
+	r.Assumed = s.analyzer.System.AssumesRepairs()
 	if s.trace != "" {
 		if err := s.PublishAll([]cli.Output{{Format: "csv", File: s.trace}}, r); err != nil {
 			return err

@@ -128,6 +128,8 @@ func (s section) changeText(o outcome) string {
 		return "not comparable"
 	case !isClear && change.Method == model.Exact:
 		return "no change"
+	case !isClear && s.differsAsPrinted(o):
+		return "ranges overlap"
 	case !isClear:
 		return "no change beyond the error"
 	case change.Value < 0:
@@ -207,11 +209,20 @@ func (s section) finding(namesService bool) string {
 	return text + ", but " + summary.StatusVerb(winner.status) + " the " + winner.goal + "."
 }
 
+// differsAsPrinted reports whether the downtime of o clearly differs from the first, if missing repair times are the usual ones.
+func (s section) differsAsPrinted(o outcome) bool {
+	base := s.outcomes[0].downtime
+	return cmp.Or(base.Usual, o.downtime.Usual) != nil && judge.Compare(base.AsPrinted(), o.downtime.AsPrinted(), nil).Trend.Moved()
+}
+
 // tieFinding returns the finding on a service that does not vary.
 func (s section) tieFinding() string {
 	first := s.outcomes[0]
 	if len(s.outcomes) == 1 {
 		return "With " + inQuotes(first.design) + ", " + s.label + " " + first.available() + "."
+	}
+	if slices.ContainsFunc(s.outcomes, s.differsAsPrinted) {
+		return summary.RangesOverlap
 	}
 	return "No option makes a measurable difference to the total downtime of " + s.label + "."
 }

@@ -98,6 +98,9 @@ func (b *builder) assumedDowntime(subject string) []string {
 // AssumesUsualOutages is the sentence for an output without a summary whose values are those for model.UsualRepair.
 const AssumesUsualOutages = "Assumes " + usualOutage + " for each missing repair time."
 
+// RangesOverlap is the sentence for a comparison whose printed values differ, but that has no winner.
+const RangesOverlap = "The ranges that the missing repair times leave overlap."
+
 // AssumptionOf returns the sentences on missing repair times for an output that shows the given values. It is "" if none
 // is printed for an assumed time, or if a summary states that.
 func AssumptionOf(shown []Shown) string {
@@ -128,27 +131,32 @@ func Assumption(variants ...Story) string {
 }
 
 // rangeSentence returns a space and a sentence with the range that missing repair times leave for the downtime of the first
-// service in shown, or else for its availability. The rows of a comparison share one range. It is "" if there is none.
+// service in shown, or else for its availability. It is "" if there is none.
 func rangeSentence(shown []Shown) string {
 	ranged := lists.Filter(shown, func(v Shown) bool {
 		return v.SpansCases() && v.Note == model.AssumedRepair.Note() && !v.Derived
 	})
 	for _, m := range []model.Measure{model.Downtime, model.Availability} {
-		same := lists.Filter(ranged, func(v Shown) bool { return v.Measure == m && v.Service == ranged[0].Service })
-		if same == nil {
+		i := slices.IndexFunc(ranged, func(v Shown) bool { return v.Measure == m && v.Service == ranged[0].Service })
+		if i < 0 {
 			continue
 		}
-		whole := same[0].Value
-		for _, v := range same {
-			whole.Low, whole.High = min(whole.Low, v.Low), max(whole.High, v.High)
-			whole.Complement.Low = min(whole.Complement.Low, v.Complement.Low)
-			whole.Complement.High = max(whole.Complement.High, v.Complement.High)
-		}
-		subject := cmp.Or(same[0].Service, "it")
+		first := ranged[i]
+		subject := "the availability"
+		unit := ""
 		if m == model.Downtime {
-			return " With " + model.RepairRange + ", " + subject + " is down between " + quantity.BoundsInProse(whole) + " per year."
+			subject = "the downtime"
+			unit = " per year"
 		}
-		return " With " + model.RepairRange + ", " + subject + " is between " + quantity.BoundsInProse(whole) + " available."
+		isOther := func(v Shown) bool {
+			return v.Measure == m && v.Service == first.Service && !quantity.Same(v.Value.Value, first.Value.Value)
+		}
+		if slices.ContainsFunc(shown, isOther) && first.Usual != nil { // In a comparison, its value tells the row.
+			subject += " of " + quantity.InProse(first.Value)
+		} else if first.Service != "" {
+			subject += " of " + first.Service
+		}
+		return " With " + model.RepairRange + ", " + subject + " is between " + quantity.BoundsInProse(first.Value) + unit + "."
 	}
 	return ""
 }
@@ -177,7 +185,10 @@ func MetIf(parts []judge.AssumedPart, met []judge.RepairSpan) string {
 // countsText says how often groups of parts may fail, if their outages last at least the given seconds.
 func countsText(groups [][]judge.AssumedPart, seconds float64) string {
 	count := func(group []judge.AssumedPart) string {
-		return roundedText(group[0].OutagesPerYear(seconds), math.Floor)
+		if number := roundedText(group[0].OutagesPerYear(seconds), math.Floor); number != "1" {
+			return number + " times"
+		}
+		return "once"
 	}
 	subject := namesOfAssumed(groups[0]) + " each fail"
 	if len(groups[0]) == 1 {
@@ -186,13 +197,13 @@ func countsText(groups [][]judge.AssumedPart, seconds float64) string {
 			subject = "each " + subject
 		}
 	}
-	text := subject + " at most about " + count(groups[0]) + " times a year"
+	text := subject + " at most about " + count(groups[0]) + " a year"
 	for i, group := range groups[1:] {
 		text += ", "
 		if i == len(groups)-2 {
 			text += "and "
 		}
-		text += namesOfAssumed(group) + " " + count(group) + " times"
+		text += namesOfAssumed(group) + " " + count(group)
 	}
 	return text
 }

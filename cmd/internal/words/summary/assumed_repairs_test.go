@@ -45,7 +45,8 @@ func TestAssumptionOf(t *testing.T) {
 	stated.statesAssumption = true
 	for want, shown := range map[string][]Shown{
 		"": {ranged("a", 3, 3, 3.01), {Value: downtime(1)}},
-		AssumesUsualOutages + " With 5 min to 1 d, a is down between 1.0 h and 5.0 h per year.": {ranged("a", 2, 3, 5), ranged("a", 1, 3, 4), ranged("b", 0.1, 3, 9)},
+		AssumesUsualOutages + " With 5 min to 1 d, the downtime of a is between 2.0 h and 5.0 h per year.":   {ranged("a", 2, 3, 5), ranged("b", 1, 4, 9)},
+		AssumesUsualOutages + " With 5 min to 1 d, the downtime of 3 h is between 2.0 h and 5.0 h per year.": {ranged("a", 2, 3, 5), ranged("a", 1, 4, 9)},
 		AssumesUsualOutages: {{Value: target.Span(downtime(3), nil)}},
 	} {
 		if got := AssumptionOf(shown); got != want {

@@ -146,7 +146,7 @@ func ValueNotes(shown []Shown) []model.Diagnostic {
 	var explained []Shown
 	for _, v := range asPrinted(shown) {
 		isUnmarked := v.Form() == quantity.Plain || v.Form() == quantity.Quiet
-		hasOwnNote := v.Note == model.AssumedRepair.Note() // N342
+		hasOwnNote := v.RestsOnAssumedRepairs() // N342
 		if v.NoteCode() != "" && !hasOwnNote && (v.Method == model.Exact || !isUnmarked) {
 			explained = append(explained, v)
 		}
@@ -287,4 +287,15 @@ func WithoutImplied(list []model.Diagnostic) []model.Diagnostic {
 		hasNoTargets[d.Pos.File] = hasNoTargets[d.Pos.File] || d.Code == NoTargetsCode
 	}
 	return lists.Filter(list, func(d model.Diagnostic) bool { return d.Code != UnusedCode || !hasNoTargets[d.Pos.File] })
+}
+
+// OnceEach returns list without the repetitions of a note on an approximation, which the compiler gives for each declaration
+// that it names.
+func OnceEach(list []model.Diagnostic) []model.Diagnostic {
+	return lists.UniqueBy(list, func(d model.Diagnostic) model.Diagnostic {
+		if d.Approximates {
+			return model.Diagnostic{Code: d.Code, Summary: d.Summary, Pos: model.Pos{File: d.Pos.File}}
+		}
+		return d
+	})
 }

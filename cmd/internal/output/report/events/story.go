@@ -19,16 +19,17 @@ type (
 	// A Story is the output of simulate --story: the events of one simulated run, in order of time.
 	Story struct {
 		report.Header
-		File       string      `json:"file"`                     // the path of the model file
-		Model      string      `json:"model"`                    // title of the model
-		Seed       uint64      `json:"seed"`                     // the random seed
-		Run        int         `json:"run" schema:"number"`      // the number of the run that is shown, counting from 1
-		Runs       int         `json:"runs" schema:"number"`     // the number of runs that were simulated; the one shown is the worst of them, unless it is typical
-		Typical    bool        `json:"typical,omitempty"`        // true if the run is near the median downtime
-		Steady     bool        `json:"steady_state,omitempty"`   // true if the run starts in the steady state; otherwise every component starts as new
-		Length     float64     `json:"length" schema:"positive"` // the simulated time that the run covers, in seconds
-		Results    []storySum  `json:"results"`                  // the totals of the run for each service or system
-		Happenings []happening `json:"happenings"`               // the events of the run, in order of time
+		File       string      `json:"file"`                      // the path of the model file
+		Model      string      `json:"model"`                     // title of the model
+		Seed       uint64      `json:"seed"`                      // the random seed
+		Run        int         `json:"run" schema:"number"`       // the number of the run that is shown, counting from 1
+		Runs       int         `json:"runs" schema:"number"`      // the number of runs that were simulated; the one shown is the worst of them, unless it is typical
+		Typical    bool        `json:"typical,omitempty"`         // true if the run is near the median downtime
+		Steady     bool        `json:"steady_state,omitempty"`    // true if the run starts in the steady state; otherwise every component starts as new
+		Assumed    bool        `json:"assumed_repairs,omitempty"` // true if each missing repair time is taken to be an hour
+		Length     float64     `json:"length" schema:"positive"`  // the simulated time that the run covers, in seconds
+		Results    []storySum  `json:"results"`                   // the totals of the run for each service or system
+		Happenings []happening `json:"happenings"`                // the events of the run, in order of time
 
 		timeline []happening // the happenings, and the lines that only pass an outage on to another cause
 	}
@@ -128,6 +129,9 @@ func (r *Story) headerPhrases() []string {
 			rank = "near the median"
 		}
 		words = append(words, fmt.Sprintf("run %d, %s of %d", r.Run, rank, r.Runs))
+	}
+	if r.Assumed {
+		words = append(words, "1 h assumed for each missing repair time")
 	}
 	return append(words, fmt.Sprintf("seed %d", r.Seed))
 }
