@@ -14,9 +14,9 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

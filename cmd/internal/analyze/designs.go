@@ -6,9 +6,9 @@ import (
 
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

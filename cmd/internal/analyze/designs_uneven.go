@@ -12,9 +12,9 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/summary"
 	"nines/cmd/internal/words/written"
 	"nines/dsl/syntax"
 	"nines/model"

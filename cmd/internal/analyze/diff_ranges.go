@@ -11,7 +11,7 @@ import (
 
 	"nines/cmd/internal/analyze/uncertainty"
 	"nines/cmd/internal/judge"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 

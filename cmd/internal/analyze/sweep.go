@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

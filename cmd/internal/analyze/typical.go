@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/montecarlo"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/input/compiled"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/dsl"
 	"nines/model"
 	"nines/model/modeltest"

@@ -6,7 +6,7 @@ import (
 
 	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/input/compiled"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 

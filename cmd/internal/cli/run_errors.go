@@ -11,8 +11,8 @@ import (
 	"nines/cmd/internal/cli/exit"
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/output/excerpt"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 	"nines/model/encoding/openpsa"
 )

@@ -16,7 +16,7 @@ import (
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/graph"
 	"nines/cmd/internal/output/present"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/dsl"
 	"nines/model"
 	"nines/model/modeltest"

@@ -12,7 +12,7 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/output/graph"
 	"nines/cmd/internal/output/present"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/dsl"
 	"nines/model"
 	"nines/model/modeltest"

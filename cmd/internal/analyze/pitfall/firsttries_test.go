@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 	"nines/model/analytic"
 )

@@ -13,7 +13,7 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/judge"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 	"nines/model/modeltest"
 )

@@ -12,7 +12,7 @@ import (
 	"nines/cmd/internal/cli/flagtype"
 	"nines/cmd/internal/output/diagram"
 	"nines/cmd/internal/output/present"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 )
 
 // graphFlags holds the flags of `nines graph`.

@@ -7,7 +7,7 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/graph"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 

@@ -12,9 +12,9 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/importer/draft"
 	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
 )

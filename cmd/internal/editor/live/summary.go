@@ -8,7 +8,7 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/judge"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 

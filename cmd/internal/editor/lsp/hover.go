@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/summary"
 	"nines/dsl"
 	"nines/model"
 )

@@ -12,9 +12,9 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/safe"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

@@ -9,9 +9,9 @@ import (
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/output/chart"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/output/chart"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 

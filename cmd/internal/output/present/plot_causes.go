@@ -8,8 +8,8 @@ import (
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/output/report/explained"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/failure"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

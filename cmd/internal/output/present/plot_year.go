@@ -10,10 +10,10 @@ import (
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/shell"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/lists"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

@@ -7,8 +7,8 @@ import (
 	"errors"
 	"strings"
 
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

@@ -3,7 +3,7 @@ package report
 import (
 	"testing"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 

@@ -1,7 +1,7 @@
 package report
 
 import (
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 

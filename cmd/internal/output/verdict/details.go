@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
-	"nines/cmd/internal/words/summary"
 	"nines/cmd/internal/words/written"
 	"nines/model"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/judge"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/safe"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

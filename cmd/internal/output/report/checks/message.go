@@ -5,8 +5,8 @@ import (
 
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/verdict"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/safe"
-	"nines/cmd/internal/words/summary"
 )
 
 // verdictSentence returns the requirement with its verdict and its message, as in "shop.mttf >= 1y is missed: ...". It

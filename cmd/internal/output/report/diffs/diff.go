@@ -13,8 +13,8 @@ import (
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/report/checks"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/safe"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/quantity"
 	"nines/cmd/internal/words/safe"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

@@ -7,9 +7,9 @@ import (
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/plots"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/safe"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

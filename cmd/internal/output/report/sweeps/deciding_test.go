@@ -9,7 +9,7 @@ import (
 
 	"nines/cmd/internal/output/report"
 	"nines/cmd/internal/output/report/reporttest"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/dsl"
 	"nines/model"
 )

@@ -22,8 +22,8 @@ import (
 	"nines/cmd/internal/output/report/checks"
 	"nines/cmd/internal/output/report/explained"
 	"nines/cmd/internal/output/report/plans"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/safe"
-	"nines/cmd/internal/words/summary"
 	"nines/model"
 )
 

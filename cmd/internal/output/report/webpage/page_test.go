@@ -12,7 +12,7 @@ import (
 	"nines/cmd/internal/output/report/explained"
 	"nines/cmd/internal/output/report/plans"
 	"nines/cmd/internal/output/report/reporttest"
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"nines/cmd/internal/output/layout"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/safe"
-	"nines/cmd/internal/words/summary"
 )
 
 // An htmlTable is a table on the HTML page. The first cell of each row is the name of the row.

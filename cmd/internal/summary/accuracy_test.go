@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"nines/cmd/internal/words/summary"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
