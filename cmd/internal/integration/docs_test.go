@@ -252,6 +252,7 @@ func (r *pageReader) shell(at, command string) string {
 	c.Env = []string{
 		"PATH=" + programFolder(r.t) + string(filepath.ListSeparator) + os.Getenv("PATH"),
 		"HOME=" + r.folder,
+		"GOCOVERDIR=" + os.Getenv("GOCOVERDIR"), // for .ci/run unreached
 		"GIT_CONFIG_NOSYSTEM=1",
 		"GIT_AUTHOR_NAME=test", "GIT_AUTHOR_EMAIL=test@example.com",
 		"GIT_COMMITTER_NAME=test", "GIT_COMMITTER_EMAIL=test@example.com",
