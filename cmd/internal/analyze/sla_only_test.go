@@ -89,6 +89,11 @@ func TestRangeHoldsUnequalRepairs(t *testing.T) {
 		{"standby x { a x 2  switch 3h }  standby y { b x 2  detect fixed(30m) switch 4h }  service app { needs x, y }",
 			[][2]float64{{5, 30}}},
 		{"service e { needs a tolerates 15m }  standby app { e x 2  switch 1h }  system other = b", [][2]float64{{15, 15}}},
+		{"service x { needs any of a x 2 detect 30m }  standby y { b x 2  switch 4s }  service app { needs x tolerates 10m, y }",
+			[][2]float64{{18, 5}}},
+		{"service e { needs a }  service w { needs b }  standby app { e, w  detect 15m switch 1h }", [][2]float64{{15, 5}}},
+		{"service e { runs 2 of b x 3 }  standby app { e x 2  detect 5m switch 1h }  system other = a", [][2]float64{{10, 10}}},
+		{"standby x { a, b  switch 2m }  service app { needs x tolerates 10m }", [][2]float64{{5, 1440}}},
 	}) {
 		got := unavailabilityOfApp(t, strings.ReplaceAll(pairs+c.text, "?", ""))
 		for _, minutes := range c.minutes {

@@ -36,7 +36,7 @@ func Settle(sys *model.System, v *model.Verdict) {
 	if CasesMatter(sys, q) {
 		own := *v
 		spanCases(basis, v)
-		casesDiffer = isByValue && !holdsInCases(own, v.Value) || v.Open && casesContradict(v.InCases)
+		casesDiffer = isByValue && !holdsInCases(own, v.Value) || v.Open && CasesContradict(v.InCases)
 	} else if v.LongOutages != nil {
 		v.LongOutages = new(Qualified(basis, *v.LongOutages))
 	}
@@ -117,8 +117,8 @@ func holdsInCases(v model.Verdict, spanned *model.Value) bool {
 	return v.InCases != nil && !slices.ContainsFunc(v.InCases, differs) && !reachesLimit
 }
 
-// casesContradict reports whether one case meets the requirement and another misses it.
-func casesContradict(cases []model.Verdict) bool {
+// CasesContradict reports whether one case meets the requirement and another misses it.
+func CasesContradict(cases []model.Verdict) bool {
 	has := func(s model.Status) bool {
 		return slices.ContainsFunc(cases, func(c model.Verdict) bool { return c.Status == s })
 	}

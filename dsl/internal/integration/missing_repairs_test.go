@@ -142,7 +142,16 @@ func TestRepairMixes(t *testing.T) {
 
 		// With a fixed detection D and a switch S, the cost peaks at DS / (D + S).
 		"standby g { a x 2  switch 1m }  standby h { b x 2  detect fixed(1h) switch 1h }  service s { needs g, h }": "[5 30]",
-		"standby g { a x 2  switch 1m }  standby h { b x 2  detect 1h switch 1h }  service s { needs g, h }":        "",
+		"standby s { a, b  detect fixed(1h) switch 1h }":                                                            "[5 30][30 5][5 1440][1440 5][30 1440][1440 30]",
+		"standby g { a x 2  switch 1m }  service t { needs any of b x 2 }  standby h { t x 2  detect 1h switch 1h }\n" +
+			"service s { needs g, h }": "[5 60]",
+
+		// A tolerance T inside a member makes it peak at T. Above a detection D without a switch, (D - T) / ln(D / T) does.
+		"standby g { a x 2  switch 1m }  service t { needs b tolerates 20m }  standby h { t x 2  switch 1h }\n" +
+			"service s { needs g, h }": "[5 20][5 1440][1440 5][1440 20]",
+		"standby g { a x 2  switch 1m }  service t { needs any of b x 2 detect fixed(30m) }\n" +
+			"service s { needs g, t tolerates 10m }": "[5 18][5 1440][1440 5][1440 18]",
+		"standby g { a x 2  switch 1m }  standby h { b x 2  detect 1h switch 1h }  service s { needs g, h }": "",
 	} {
 		sys, err := compile(parts + text)
 		if err != nil {
@@ -157,7 +166,7 @@ func TestRepairMixes(t *testing.T) {
 			minutes := map[string]float64{}
 			for _, p := range c.System.Parts {
 				if p.AssumedRepair {
-					minutes[p.Template] = math.Round(p.DeclaredModes()[0].Repair.Mean() / 60)
+					minutes[model.Unindexed(p.Name)] = math.Round(p.DeclaredModes()[0].Repair.Mean() / 60)
 				}
 			}
 			var all []float64

@@ -32,6 +32,7 @@ func RepairCases(longestDelay float64) []float64 {
 type repairRole struct {
 	peak      float64 // the time with which it costs its failover most
 	failovers []int   // the nodes that react first to its outages
+	members   []int   // those of their members that it belongs to, unless that is all of them
 	waits     []int   // the nodes through which its long outages can cost more than short ones
 }
 
@@ -55,24 +56,24 @@ func (l *Graph) repairRoles() map[string]*repairRole {
 			}
 		}
 	}
+	toleratedAbove := map[int]float64{} // by node
 	for node, n := range sys.Nodes {
 		if n.Tolerates > 0 {
 			addWait(node, sys.PartsBehind(node))
+			for _, below := range sys.HardBelow(node) {
+				toleratedAbove[below] = max(toleratedAbove[below], n.Tolerates)
+			}
 		}
+	}
+	for node, n := range sys.Nodes {
 		if w := n.Waiting; w != nil {
 			addWait(node, sys.PartsBehind(w.Needs...))
 			if w.Rate < 1 { // A spare that fails less while it waits is more often still down from its last turn.
 				addWait(node, sys.PartsBehind(n.Children[n.ActiveCount():]...))
 			}
 		}
-		if !reacts(&n) {
-			continue
-		}
-		for part, tolerated := range l.partsSeenBy(node) {
-			for _, name := range l.assumedNames([]int{part}) {
-				roles[name].peak = max(roles[name].peak, costliestRepair(n.Waiting, tolerated))
-				roles[name].failovers = append(roles[name].failovers, node)
-			}
+		if reacts(&n) {
+			l.addReaction(roles, node, toleratedAbove[node])
 		}
 	}
 	return roles
@@ -81,45 +82,80 @@ func (l *Graph) repairRoles() map[string]*repairRole {
 // reacts reports whether n fails over, elects a leader or removes members.
 func reacts(n *model.Node) bool { return n.Waiting != nil || n.Elect != nil || n.Health != nil }
 
-// partsSeenBy returns the parts to which the node group reacts first, each with the seconds for which its outages are
-// tolerated on the way.
-func (l *Graph) partsSeenBy(group int) map[int]float64 {
-	parts := map[int]float64{}
+// addReaction adds the node group to the roles of the declarations to which it reacts first. above is the time in seconds for
+// which its callers tolerate its outages.
+func (l *Graph) addReaction(roles map[string]*repairRole, group int, above float64) {
+	n := &l.sys.Nodes[group]
+	members := map[string][]int{} // by declaration
+	for _, member := range n.Children {
+		for part, path := range l.pathsFrom(member) {
+			for _, name := range l.assumedNames([]int{part}) {
+				roles[name].peak = max(roles[name].peak, path.costliestRepair(n.Waiting, above))
+				members[name] = append(members[name], member)
+			}
+		}
+	}
+	for name, own := range members {
+		r := roles[name]
+		r.failovers = append(r.failovers, group)
+		if own = slices.Compact(own); len(own) < len(n.Children) {
+			r.members = append(r.members, own...)
+		}
+	}
+}
+
+// An outagePath says what becomes of the outages of a part on their way up to a member of a group.
+type outagePath struct {
+	tolerated float64 // the seconds for which they are hidden
+	overlap   float64 // the number of them that must overlap, which divides their length
+}
+
+// pathsFrom returns the paths from a member to its parts, except for those to which a group inside it reacts.
+func (l *Graph) pathsFrom(member int) map[int]outagePath {
+	paths := map[int]outagePath{}
 	seen := map[int]bool{}
-	var visit func(node int, tolerated float64)
-	visit = func(node int, tolerated float64) {
+	var visit func(node int, path outagePath)
+	visit = func(node int, path outagePath) {
 		n := &l.sys.Nodes[node]
-		if seen[node] || node != group && reacts(n) {
+		if seen[node] || reacts(n) {
 			return
 		}
 		seen[node] = true
-		if n.Kind == model.Leaf {
+		path.tolerated += n.Tolerates
+		switch n.Kind {
+		case model.Leaf:
 			for _, part := range l.sys.WithSurroundings(n.Part) {
-				parts[part] = max(parts[part], tolerated)
+				paths[part] = path
 			}
+		case model.AtLeast, model.Pool, model.Quorum, model.Else:
+			path.overlap *= float64(len(n.Children) - max(n.K, 1) + 1)
 		}
 		for _, child := range n.Children {
-			visit(child, tolerated+n.Tolerates)
+			visit(child, path)
 		}
 	}
-	visit(group, 0)
-	return parts
+	visit(member, outagePath{overlap: 1})
+	return paths
 }
 
-// costliestRepair returns the repair time r with which a given unavailability costs the failover w most. w may be nil.
+// costliestRepair returns the repair time with which a given unavailability costs the failover w most. w may be nil. above
+// is the time for which its callers tolerate its outages.
 //
-// There are 1/r outages, of which the share exp(-tolerated/r) is noticed at all. Such an outage lasts for the detection
-// time D, or r(1 - p) on average, where p is the chance that it outlasts D. In that case the switch follows.
-func costliestRepair(w *model.Waiting, tolerated float64) float64 {
-	if w == nil {
-		return min(max(tolerated, model.ShortestRepair), model.LongestRepair)
+// If the outages of the member last r, their number is in proportion to 1/r, and the share exp(-tolerated/r) is not hidden.
+// The share p of those outlasts the detection, and then costs the switch too.
+func (path outagePath) costliestRepair(w *model.Waiting, above float64) float64 {
+	if w == nil { // It has no threshold, so only the tolerance hides short outages.
+		return min(max(path.overlap*path.tolerated, model.ShortestRepair), model.LongestRepair)
 	}
-	cost := func(r float64) float64 {
+	cost := func(repair float64) float64 {
+		r := repair / path.overlap
 		p := r / (r + w.Detect.Mean())
+		detecting := (1 - p) * math.Exp(-above/r) // the share of the outage time that the callers lose to the detection
 		if fixed, isFixed := w.Detect.(dist.Fixed); isFixed {
 			p = math.Exp(-fixed.Time / r)
+			detecting = max(0, math.Exp(-above/r)-p)
 		}
-		return math.Exp(-tolerated/r) * (1 - p + p*w.Switch.Mean()/r)
+		return math.Exp(-path.tolerated/r) * (detecting + p*w.Switch.Mean()/r)
 	}
 	const step = 1.05
 	peak := float64(model.ShortestRepair)
@@ -135,32 +171,38 @@ func costliestRepair(w *model.Waiting, tolerated float64) float64 {
 // take too many evaluations, it instead returns the declarations that are the reason.
 func (l *Graph) RepairMixes() (mixes []map[string]float64, unbounded []string) {
 	roles := l.repairRoles()
-	// A mean over all outages is at an extreme if some groups have nearly all of them.
 	limitsMean := func(q model.Requirement) bool { return q.IsAboutOutageLength() }
-	if slices.ContainsFunc(l.sys.Requirements, limitsMean) {
-		mixes = mixesOf(roles, func(*repairRole) bool { return true })
+	if slices.ContainsFunc(l.sys.Requirements, limitsMean) { // A mean is at an extreme if some groups have nearly all outages.
+		mixes = mixesOf(roles, true)
 	}
-	hasWaits := func(r *repairRole) bool { return r.waits != nil }
 	if mixes == nil {
-		mixes = mixesOf(roles, hasWaits)
+		mixes = mixesOf(roles, false)
 	}
 	for name, r := range roles {
-		if mixes == nil && hasWaits(r) {
+		if mixes == nil && r.isIrregular() {
 			unbounded = append(unbounded, name)
 		}
 	}
 	return mixes, unbounded
 }
 
-// mixesOf returns all combinations of the extreme times of some groups, or nil if there are too many. Declarations that
-// isApart selects form a group with those of the same role, and all others form one more.
-func mixesOf(roles map[string]*repairRole, isApart func(*repairRole) bool) []map[string]float64 {
+// isIrregular reports whether the extremes of a result may need another time than the peak for the declaration, while
+// others have theirs. A member that seldom outlasts the detection, for one, stays active and spares the others.
+func (r *repairRole) isIrregular() bool {
+	return r.waits != nil || r.peak > model.ShortestRepair && r.members != nil
+}
+
+// mixesOf returns all combinations of the extreme times of some groups, or nil if there are too many. Irregular declarations
+// form a group with those of the same role. The others form one group or, with byFailover, one for each failover.
+func mixesOf(roles map[string]*repairRole, byFailover bool) []map[string]float64 {
 	const most = 32
 	groups := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(roles)) {
 		key := ""
-		if r := roles[name]; isApart(r) {
-			key = fmt.Sprint(slices.Compact(slices.Sorted(slices.Values(r.failovers))), slices.Compact(r.waits))
+		if r := roles[name]; r.isIrregular() {
+			key = fmt.Sprint(r.failovers, r.members, slices.Compact(r.waits))
+		} else if byFailover {
+			key = fmt.Sprint(r.failovers)
 		}
 		groups[key] = append(groups[key], name)
 	}
@@ -168,7 +210,7 @@ func mixesOf(roles map[string]*repairRole, isApart func(*repairRole) bool) []map
 	mixes := []map[string]float64{{}}
 	for _, key := range slices.Sorted(maps.Keys(groups)) {
 		times := []float64{ownPeak, model.LongestRepair}
-		if r := roles[groups[key][0]]; key != "" && r.peak > model.ShortestRepair {
+		if r := roles[groups[key][0]]; r.isIrregular() && r.peak > model.ShortestRepair {
 			times = append(times, model.ShortestRepair)
 		}
 		var longer []map[string]float64

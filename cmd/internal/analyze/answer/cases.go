@@ -161,6 +161,11 @@ func (e Engines) decideCase(ctx context.Context, sys *model.System, k int, verdi
 	if selected == nil {
 		return
 	}
+	mayBeDecided := func(v *model.Verdict) bool { return !judge.CasesContradict(append([]model.Verdict{*v}, v.InCases...)) }
+	if c.Repair > 0 && opts.Effort < Quick && !slices.ContainsFunc(selected, mayBeDecided) { // Only the values still matter.
+		opts.Effort = Quick
+		opts.FillGaps = true
+	}
 	opts.Known = inCase(sys, k, opts.Known)
 	if evaluate := opts.Evaluate; evaluate != nil {
 		opts.Evaluate = func(ctx context.Context, names []string) (*Answer, error) {
