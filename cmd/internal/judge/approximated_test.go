@@ -35,6 +35,8 @@ func TestQualifiedByCases(t *testing.T) {
 
 		{"missing in equal cases", twoReadings, model.MTTF, [3]float64{missing, y, missing},
 			inCases{model.Unavailability: sameDown, model.Outages: {5, 5, 5}}, span{y, y}},
+		{"missing in equal cases, with a peak between", tolerated, model.MTTF, [3]float64{missing, y, missing},
+			inCases{model.Unavailability: sameDown, model.Outages: {5, 5, 5}}, unknown},
 		{"missing in cases with other outages", twoReadings, model.MTTF, [3]float64{missing, y, missing},
 			inCases{model.Unavailability: sameDown, model.Outages: {5, 5, 6}}, unknown},
 		{"missing in cases with other downtime", twoReadings, model.MTTF, [3]float64{missing, y, missing},

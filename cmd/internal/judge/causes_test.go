@@ -204,3 +204,34 @@ func TestRowOfKind(t *testing.T) {
 		}
 	}
 }
+
+// TestLongListOfCauses checks from which length a list gets a row for the rest, or one for a whole kind.
+func TestLongListOfCauses(t *testing.T) {
+	for _, c := range []struct{ components, deploys, rows, inRest int }{
+		{components: 9, rows: 9},
+		{components: 10, rows: 8, inRest: 3}, // with the small outside service
+		{components: 6, deploys: 3, rows: 9},
+		{components: 7, deploys: 3, rows: 8},
+		{components: 8, deploys: 2, rows: 8, inRest: 3},
+	} {
+		causes := []model.Cost{{Name: "psp", Share: 0.0005, StandIn: model.StandIn{Least: 0.1, Most: 10}}}
+		for i := range c.components + c.deploys {
+			cost := model.Cost{Name: fmt.Sprint("c", i), Cause: model.ComponentCause, Share: 0.05}
+			if i < c.deploys {
+				cost.Cause = model.DeploysCause
+			}
+			causes = append(causes, cost)
+		}
+		if rows, rest := Causes(causes, false); len(rows) != c.rows || len(rest.Entries) != c.inRest {
+			t.Errorf("%+v: got %d rows and %d more causes", c, len(rows), len(rest.Entries))
+		}
+	}
+}
+
+func TestDeploysLabel(t *testing.T) {
+	for cause, want := range map[string]string{model.DeploysCause: "config", model.ItselfCause: ""} {
+		if got := DeploysLabel(model.Cost{Name: "api", Title: "api: config", Cause: cause}); got != want {
+			t.Errorf("%s: got %q, want %q", cause, got, want)
+		}
+	}
+}

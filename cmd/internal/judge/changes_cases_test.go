@@ -37,3 +37,34 @@ func TestDifferenceInCases(t *testing.T) {
 		}
 	}
 }
+
+// TestComparedCasesKeepTheirError has a new version that may omit the failures of 0.5 % of the requests.
+func TestComparedCasesKeepTheirError(t *testing.T) {
+	values := []model.Value{exact(model.Unavailability, 0.01), exact(model.RunningCost, 5)}
+	c := CaseEffect{
+		Before: model.Result{Values: values},
+		After:  model.Result{Target: twoReadings, Values: values},
+		Paired: func(model.Measure) *Difference { return nil },
+	}
+	c.After.Target.Error.Omitted.Requests = 0.005
+	for m, want := range map[model.Measure][2]span{
+		model.Unavailability: {{0.01, 0.01}, {0.01, 0.015}},
+		model.RunningCost:    {{5, 5}, {5, 5}},
+	} {
+		if got := CompareCases([]CaseEffect{c}, m)[0]; !want[0].isRangeOf(got.Before) || !want[1].isRangeOf(got.After) {
+			t.Errorf("%s: got %+v, want the ranges %v", m, got, want)
+		}
+	}
+}
+
+// TestCasesWithoutComparison has a version that lacks the value, or that ends up down for good.
+func TestCasesWithoutComparison(t *testing.T) {
+	alive := model.Result{Values: []model.Value{exact(model.Outages, 4), exact(SignOfLife(model.Outages), 0.9)}}
+	ended := model.Result{Values: []model.Value{exact(model.Outages, 0), exact(SignOfLife(model.Outages), 0)}}
+	for i, c := range []CaseEffect{{After: alive}, {Before: ended, After: alive}, {Before: alive, After: ended}} {
+		c.Paired = func(model.Measure) *Difference { return nil }
+		if got := CompareCases([]CaseEffect{c}, model.Outages); got != nil {
+			t.Errorf("row %d: got %+v", i, got)
+		}
+	}
+}

@@ -125,3 +125,14 @@ func TestUncheckedLoad(t *testing.T) {
 		}
 	}
 }
+
+func TestUnknownStartsHideChanges(t *testing.T) {
+	const priced = "component db { fails every 30d repair 1h costs 5/mo }\n" + shop
+	for m, want := range map[model.Measure]string{model.Availability: "Add it.", model.RunningCost: ""} {
+		c, p := changesOf(t, priced, priced, m)
+		p.After.Assumes = model.Assumption{Why: model.UnknownStarts, Help: "Add it."}
+		if got := c.HiddenChange(p, m); got != want {
+			t.Errorf("%s: got %q, want %q", m, got, want)
+		}
+	}
+}

@@ -76,6 +76,7 @@ func TestRelations(t *testing.T) {
 		{"domain zone[1] gone", "partition zone[1]", unrelated},
 		{"partition zone[1]", "partition zone[2]", unrelated},
 		{"partition zone[1] gone", "partition zone[2]", moves},
+		{"link zone[1]-zone[2] gone", "link zone[2]-zone[3]", moves},
 		{"link zone[1]-zone[2]", "link zone[2]-zone[3]", unrelated},
 		{"takeover db pause gone pg", "takeover shop.pg[1] pause waits", moves},
 		{"takeover db pause gone pg", "component shop.pg[1] pause unique waits", moves},

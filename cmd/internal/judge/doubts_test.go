@@ -203,3 +203,15 @@ func TestClosedPeriod(t *testing.T) {
 		}
 	}
 }
+
+// TestDoubtOfUnknownStarts checks that a spare with a fixed chance is not said to lack a repair time.
+func TestDoubtOfUnknownStarts(t *testing.T) {
+	for why, want := range map[model.Approximation]bool{model.UnknownStarts: true, model.AmbiguousList: false} {
+		sys := load(t, vendor+shop+"require shop.outages <= 5/y")
+		sys.Targets[0].Assumes = model.Assumption{Why: why, Help: "Add it."}
+		d := Doubts(sys, &sys.Requirements[0], nil)[0]
+		if (d.Reason == why.Note()) != want || (d.Help == "Add it.") != want {
+			t.Errorf("%s: got %+v", why.Note(), d)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"strings"
 	"testing"
 
 	"nines/model"
@@ -118,6 +119,65 @@ func TestAspectOfRetry(t *testing.T) {
 	for cause, want := range map[string]Aspect{model.ComponentCause: balancing, model.ErrorsCause: ""} {
 		if got := AspectOf(model.Improvement{Change: model.Retry, Subject: model.Event{Cause: cause}}); got != want {
 			t.Errorf("%s: got %q, want %q", cause, got, want)
+		}
+	}
+}
+
+// TestReplicaOfCulprit checks that any useful replica counts against the loss of a zone, if it moves the only culprit.
+func TestReplicaOfCulprit(t *testing.T) {
+	zone := model.Event{Name: "zone[1]", Cause: model.DomainCause}
+	db := model.Event{Name: "db", Cause: model.ComponentCause}
+	for _, c := range []struct {
+		where, culprits string
+		affectsZone     bool
+		saves           float64
+		want            bool
+	}{
+		{"zone[2]", "db", true, 0.02, true},
+		{"zone[1]", "db", true, 0.02, false},
+		{"zone[2]", "db", false, 0.02, false},
+		{"zone[2]", "db web", true, 0.02, false},
+		{"zone[2]", "db web", true, 0.31, true},
+	} {
+		x := &model.Explanation{Down: 0.001}
+		x.Budget = []model.Cost{{Name: zone.Name, Cause: zone.Cause, Share: 1}}
+		x.Losses = []model.Loss{{Domain: zone, Alone: strings.Fields(c.culprits)}}
+		x.Losses[0].Short = make([]model.Shortage, len(x.Losses[0].Alone))
+		fix := model.Improvement{Change: model.OneMore, Subject: db, Affects: []model.Event{db}, Where: c.where}
+		if c.affectsZone {
+			fix.Affects = append(fix.Affects, zone)
+		}
+		fix.Saved = c.saves * x.Down * model.Year
+		if got := Reduces(x, fix, CauseOf(x.Budget)); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
+func TestWishActsOnItsFailureMode(t *testing.T) {
+	cause := Subtotal([]model.Cost{{Name: "api", Cause: model.ItselfCause, Modes: &[]model.ModeShare{{Name: "crash", Share: 1}}}})
+	for mode, want := range map[string]bool{"crash": true, "hang": false} {
+		subject := model.Event{Name: "api", Cause: model.ItselfCause, Detail: mode}
+		fix := model.Improvement{Change: model.HalfRepair, Subject: subject, Edits: []model.Edit{{}}}
+		if got := ActsOn(&model.Explanation{}, fix, cause); got != want {
+			t.Errorf("%s: got %v", mode, got)
+		}
+	}
+}
+
+func TestGroupOf(t *testing.T) {
+	outside := model.Event{StandIn: model.StandIn{Least: 0.1, Most: 10}}
+	for want, fix := range map[FixGroup]model.Improvement{
+		Actions:             {Change: model.OneMore},
+		LargerReplicas:      {Change: model.Capacity, Enlarges: true},
+		Wishes:              {Change: model.HalfRepair},
+		Unmeasured:          {Change: model.Optional, Subject: outside},
+		Instances:           {Change: model.Fallback, IsOwn: true},
+		Providers:           {Change: model.Fallback},
+		UnmeasuredProviders: {Change: model.Fallback, Subject: outside},
+	} {
+		if got := GroupOf(fix); got != want {
+			t.Errorf("%s: got the group %d, want %d", fix, got, want)
 		}
 	}
 }

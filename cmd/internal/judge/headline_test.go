@@ -89,3 +89,23 @@ func TestStoreInHeadline(t *testing.T) {
 		}
 	}
 }
+
+// TestRequirementMakesHeadline checks which requirements single out a target.
+func TestRequirementMakesHeadline(t *testing.T) {
+	const services = db + `quorum q { db x 3 }
+		service api { needs q }
+		service shop { needs api }
+		service blog { needs db }
+		`
+	for more, want := range map[string]string{
+		"require blog.mttf >= 1d":                       "blog",
+		"require api.mttf >= 1d":                        "shop blog",
+		"require api.mttf >= 1d\n# [public: api, blog]": "api",
+		"require api.mttf >= 1d\nslo q 99%":             "shop blog",
+		"slo api 99%":                                   "api",
+	} {
+		if got := strings.Join(Choose(load(t, services+more), nil), " "); got != want {
+			t.Errorf("%q: got %s, want %s", more, got, want)
+		}
+	}
+}

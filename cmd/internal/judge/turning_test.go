@@ -48,6 +48,7 @@ func TestMetRepairTimes(t *testing.T) {
 		"shorter outages help": {func(s float64) float64 { return 0.5 + s/20000 }, []RepairSpan{{From: 300, To: 10000}}},
 		"a peak":               {peak, []RepairSpan{{From: 300, To: 1800}, {From: 7200, To: 86400}}},
 		"a valley":             {func(s float64) float64 { return 1 / peak(s) }, []RepairSpan{{From: 1800, To: 7200}}},
+		"always met":           {func(float64) float64 { return 0.5 }, nil},
 		"no turn":              {func(float64) float64 { return 2 }, nil},
 	} {
 		for _, method := range []model.Method{model.Exact, model.Simulated} {
@@ -78,6 +79,67 @@ func TestNoTurnWhereCommonTimesTellTooLittle(t *testing.T) {
 	} {
 		if got, _ := metRepairTimes(func(s float64) float64 { return 600 / s }, model.Exact, change); got != nil {
 			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
+
+// TestUnequalRepairTimes has a requirement that is met from 1200 s on, and a case whose longest time is given.
+func TestUnequalRepairTimes(t *testing.T) {
+	for longest, want := range map[float64]int{1000: 1, 1500: 0} {
+		got, _ := metRepairTimes(func(s float64) float64 { return 1200 / s }, model.Exact, func(sys *model.System, v *model.Verdict) {
+			sys.Cases = append(sys.Cases, model.Case{Repair: longest, Variant: "short a", Targets: []int{0}})
+			v.InCases = append(v.InCases, v.InCases[1])
+		})
+		if len(got) != want {
+			t.Errorf("%g s: got %v", longest, got)
+		}
+	}
+}
+
+func TestTrialsToFindTurn(t *testing.T) {
+	cliff := func(s float64) float64 {
+		if s < 2000 {
+			return 1.0001
+		}
+		return 1e-4
+	}
+	for name, c := range map[string]struct {
+		outages func(float64) float64
+		most    int
+	}{
+		"a power law is hit, and then crossed":      {func(s float64) float64 { return 2000 / s }, 2},
+		"four guided trials, and then six halvings": {cliff, 10},
+	} {
+		got, trials := metRepairTimes(c.outages, model.Exact, nil)
+		if len(got) != 1 || got[0].From < 2000*(1-Rounding) || got[0].From > 2000*1.04 || trials > c.most {
+			t.Errorf("%s: got %v after %d trials", name, got, trials)
+		}
+	}
+}
+
+// TestSimulatedTurn has equal distances on both sides of 1000 s. So the trials are at 1600 s and 400 s, and the estimate
+// of 800 s moves by 4 % to the side that meets the requirement.
+func TestSimulatedTurn(t *testing.T) {
+	q := atMost(model.Outages, 1)
+	for shortIsMet, want := range map[bool]float64{true: 800 / 1.04, false: 800 * 1.04} {
+		decide := func(seconds float64) model.Verdict {
+			outages := 2.0
+			if (seconds < 1000) == shortIsMet {
+				outages = 0.5
+			}
+			return model.Verdict{Requirement: &q, Status: model.Undecided, Open: true, Value: new(exact(model.Outages, outages))}
+		}
+		below, _ := newRepairTrial(100, decide(100))
+		above, _ := newRepairTrial(25600, decide(25600))
+		below.isSimulated = true
+		if got, found := findTurn(below, above, decide); !found || !isNear(got, want) {
+			t.Errorf("got %g s, want %g s", got, want)
+		}
+		unknown := func(float64) model.Verdict {
+			return model.Verdict{Requirement: &q, Status: model.Undecided, Open: true}
+		}
+		if got, found := findTurn(below, above, unknown); found {
+			t.Errorf("got %g s from trials without a value", got)
 		}
 	}
 }

@@ -104,6 +104,8 @@ func TestSettle(t *testing.T) {
 		}
 	}
 	unbounded := model.Target{Approximated: true, Approximation: model.SharedWait}
+	unequal := assuming(model.Assumption{Why: model.AssumedRepair, Repairs: true, SeveralRepairs: true})
+	lengths := inCases{model.MeanOutage: {60, 120, 360}}
 	softly := model.Target{DegradedBy: &model.SoftError{Why: model.SharedWait}}
 
 	for _, c := range []struct {
@@ -124,6 +126,8 @@ func TestSettle(t *testing.T) {
 		{"windows without downtime", assumedRepair, windows, inCases{model.Met: often}, model.Undecided, unknown},
 		{"a case lacks the downtime", assumedRepair, windows,
 			inCases{model.Met: often, model.Unavailability: {0.0002, 0.0004, missing}}, model.Undecided, unknown},
+		{"a case lacks the windows", assumedRepair, windows,
+			inCases{model.Met: {0.99, 0.98, missing}, model.Unavailability: {0.0002, 0.0004, 0.0005}}, model.Undecided, span{0.95, 1}},
 		{"windows missed in all cases", assumedRepair, windows, inCases{model.Met: rarely}, model.Fail, unknown},
 		{"the range of a miss excludes the limit", assumedRepair, windows,
 			inCases{model.Met: rarely, model.Unavailability: {0.002, 0.004, 0.005}}, model.Fail, span{0.5, 0.8}},
@@ -139,6 +143,10 @@ func TestSettle(t *testing.T) {
 		{"a drill fails in one case", assumedRepair, drill,
 			inCases{model.Recovered: {1, 0.95, 0.5}}, model.Undecided, span{0.5, 1}},
 
+		{"long outages of one part", assumedRepair, atMost(model.MeanOutage, 30), lengths, model.Fail, span{60, 360}},
+		{"long outages of several parts", unequal, atMost(model.MeanOutage, 30), lengths, model.Undecided, span{60, 360}},
+		{"short outages of several parts", unequal, atMost(model.MeanOutage, 400), lengths, model.Pass, span{60, 360}},
+		{"many outages of several parts", unequal, atMost(model.Outages, 3), inCases{model.Outages: {4, 5, 6}}, model.Fail, span{4, 6}},
 		{"tolerated drill", tolerated, drill, inCases{model.Recovered: often}, model.Undecided, unknown},
 		{"tolerated outages may peak", tolerated, atMost(model.Outages, 10), inCases{model.Outages: {4, 5, 6}}, model.Undecided, unknown},
 		{"too many tolerated outages", tolerated, atMost(model.Outages, 3), inCases{model.Outages: {4, 5, 6}}, model.Fail, unknown},
@@ -283,6 +291,36 @@ func TestVerdictInReadings(t *testing.T) {
 		Settle(sys, &v)
 		if v.Help != c.wantHelp || (v.Status != c.status) != (c.wantHelp != "") {
 			t.Errorf("%+v: got %s with the help %q", c, v.Status, v.Help)
+		}
+	}
+}
+
+// TestWhatSettleNeeds checks which verdicts need their cases, and which the steady state of their target.
+func TestWhatSettleNeeds(t *testing.T) {
+	unbounded := model.Target{Approximated: true, Approximation: model.SharedWait}
+	bounded := unbounded
+	bounded.Error = model.ApproximationError{Known: true, Omitted: model.Harm{Requests: 0.01}}
+	for i, c := range []struct {
+		target             model.Target
+		measure            model.Measure
+		isOpen, needsBasis bool
+	}{
+		{model.Target{}, model.Outages, false, false},
+		{unbounded, model.Outages, false, false},
+		{bounded, model.Outages, false, true},
+		{bounded, model.Availability, false, false},
+		{bounded, model.Answered, false, false},
+		{bounded, model.DowntimeCost, false, false},
+		{model.Target{Approximated: true, Approximation: model.UnevenRoutes}, model.Outages, false, true},
+		{assumedRepair, model.Outages, true, false},
+		{assumedRepair, model.Recovered, true, true},
+		{assumedRepair, model.RunningCost, false, false},
+		{assumedLoad, model.Outages, true, true},
+	} {
+		sys := systemWith(t, c.target)
+		v := &model.Verdict{Requirement: new(atMost(c.measure, 1)), Value: new(exact(c.measure, 0.5))}
+		if isOpen, needsBasis := IsOpen(sys, v.Requirement), NeedsBasis(sys, v); isOpen != c.isOpen || needsBasis != c.needsBasis {
+			t.Errorf("row %d, %s: open: %v, needs a basis: %v", i, c.measure, isOpen, needsBasis)
 		}
 	}
 }

@@ -35,6 +35,8 @@ func TestLikeness(t *testing.T) {
 		"another place":    {vary: func(fix *model.Improvement) { fix.Where = "zone[2]" }},
 		"a retry storm":    {vary: func(fix *model.Improvement) { fix.Storm = "`db` risks a retry storm." }},
 		"a larger quorum":  {vary: func(fix *model.Improvement) { fix.RaisedQuorum = "write" }},
+		"a raised quorum":  {vary: func(fix *model.Improvement) { fix.RaisesQuorum = true }},
+		"replication":      {vary: func(fix *model.Improvement) { fix.NeedsReplication = true }},
 		"several subjects": {vary: func(fix *model.Improvement) { fix.Names = []string{"db", "cache"} }},
 	} {
 		other := replica
@@ -53,6 +55,16 @@ func TestLikenessOfMoves(t *testing.T) {
 		b, ok := LikenessOf(model.Improvement{Change: change, Move: vm})
 		if (ok && a == b) != isAlike {
 			t.Errorf("%s: got %+v and %+v", change, a, b)
+		}
+	}
+}
+
+func TestIsPurchase(t *testing.T) {
+	for change, want := range map[model.Change]bool{model.OneMore: true, model.Capacity: true, model.AllHours: true, model.Retry: false} {
+		var c PlannedChange
+		c.Change = change
+		if got := c.IsPurchase(); got != want {
+			t.Errorf("%s: got %v", change, got)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package summary_test
 
 import (
 	"math"
+	"strings"
 	"testing"
 
 	"nines/cmd/internal/summary"
@@ -34,6 +35,27 @@ func TestAccuracyStartsWithDowntime(t *testing.T) {
 	} {
 		if got := summary.AccuracyOf(values).Phrase(); got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// TestAccuracyWithAssumedRepairs has an undecided row, whose range does not count for the accuracy of the answer.
+func TestAccuracyWithAssumedRepairs(t *testing.T) {
+	exact := summary.Shown{Service: "a", Value: model.Value{Measure: model.Downtime, Method: model.Exact, Value: 3600}}
+	target := model.Target{Assumes: model.Assumption{Why: model.AssumedRepair, Repairs: true, OnlyRepairs: true}}
+	assumed := exact
+	assumed.Value = target.Span(exact.Value, []model.Value{{Measure: model.Downtime, Method: model.Exact, Value: 5 * 3600}})
+	undecided := assumed
+	undecided.Usual = nil
+	for want, shown := range map[string][]summary.Shown{
+		"exact for these inputs":                                 {exact},
+		"exact for the assumed outages":                          {assumed},
+		"exact for the assumed outages unless marked":            {assumed, undecided},
+		"downtime approximate, other values exact unless marked": {exact, undecided},
+	} {
+		a := summary.AccuracyOf(shown)
+		if a.Phrase() != want || strings.Contains(a.Sentences(), summary.AssumesUsualOutages) != (shown[0].Usual != nil) {
+			t.Errorf("got %q, want %q", a.Sentences(), want)
 		}
 	}
 }

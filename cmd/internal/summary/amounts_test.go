@@ -1,6 +1,7 @@
 package summary_test
 
 import (
+	"math"
 	"testing"
 
 	"nines/cmd/internal/judge"
@@ -32,6 +33,36 @@ func TestAmounts(t *testing.T) {
 		downtime, share := summary.CauseAmounts(judge.Cause{Cost: cost}, c.total)
 		if got := downtime + ", " + share; got != c.want {
 			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+// TestShareWithoutDowntime checks that a share takes the mark if the total is too rough to divide.
+func TestShareWithoutDowntime(t *testing.T) {
+	total := model.Value{Measure: model.Downtime, Method: model.Approximate, Bounded: true, Value: 600, Low: 300, High: 900}
+	for share, want := range map[float64]string{0.5: "≈ 50 %", 0.01: "≈ 1 %", 0.009: "< 1 %", 0: "0.0 %"} {
+		cause := judge.Cause{Cost: model.Cost{Share: share, Down: 600 * share}}
+		if downtime, got := summary.CauseAmounts(cause, total); downtime != "" || got != want {
+			t.Errorf("%g: got %q and %q, want only %q", share, downtime, got, want)
+		}
+	}
+	if got := summary.WholePercent(0); got != "0 %" {
+		t.Errorf("no share is written as %q", got)
+	}
+}
+
+func TestRangesOfCause(t *testing.T) {
+	outside := model.Cost{Down: 360, Low: 330, High: 420, StandIn: model.StandIn{Least: 0.1, Most: 10}}
+	row := judge.Subtotal([]model.Cost{outside, outside})
+	total := model.Value{Measure: model.Downtime, Method: model.Exact, Value: 3600}
+	for _, c := range [][2]string{
+		{summary.CauseInterval(row), "11 min – 14 min"},
+		{summary.CauseInterval(judge.Cause{}), ""},
+		{summary.StandInRange(row, total), "≈ 1.2 min to 2.0 h"},
+		{summary.StandInRange(row, model.Value{Value: math.NaN()}), ""},
+	} {
+		if c[0] != c[1] {
+			t.Errorf("got %q, want %q", c[0], c[1])
 		}
 	}
 }

@@ -25,6 +25,11 @@ func TestPremise(t *testing.T) {
 		{model.Improvement{Change: model.Fallback, IsOwn: true}, "second instance"},
 		{model.Improvement{Change: model.Retry, Subject: model.Event{Cause: model.ComponentCause}}, "sent twice"},
 		{model.Improvement{Change: model.Retry, Subject: model.Event{Cause: model.ErrorsCause}}, ""},
+		{model.Improvement{Change: model.OneMore, AddsSpare: true, Parts: 2, Subject: model.Event{Name: "db"}}, "any replica of db"},
+		{model.Improvement{Change: model.OneMore, AddsSpare: true, Parts: 1}, ""},
+		{model.Improvement{Change: model.OneMore, Parts: 2}, ""},
+		{model.Improvement{Change: model.Unpin}, "room for the pods"},
+		{model.Improvement{Change: model.ShareVolume}, "storage class"},
 		{model.Improvement{Change: model.Automate}, "each failover step"},
 		{model.Improvement{Change: model.Automate, StepTime: 120}, ""},
 	} {

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"math"
+	"strings"
 	"testing"
 
 	"nines/cmd/internal/judge"
@@ -56,6 +57,39 @@ func TestAmountOfShare(t *testing.T) {
 		v, known := amountOf(&c.x, model.Estimate{Value: c.share})
 		if known != c.known || known && math.Abs(v.Value-4*c.share) > 1e-12 {
 			t.Errorf("%s: got %g, known: %v", c.name, v.Value, known)
+		}
+	}
+}
+
+func TestSharesRemark(t *testing.T) {
+	calculated, simulated := []model.Cost{{Share: 1}}, []model.Cost{{Share: 1, Low: 1, High: 2}}
+	for _, c := range []struct {
+		causes []model.Cost
+		error  float64
+		method model.Method
+		want   string
+	}{
+		{calculated, 0, model.Exact, ""},
+		{calculated, 0.025, model.Approximate, "The shares are estimates, with an error of about 3 points."},
+		{simulated, 0, model.Simulated, "The shares are simulated."},
+		{nil, 0, model.Exact, "The causes of outages are unknown: no quick method finds them for this model."},
+	} {
+		x := &judge.Focused{Focus: judge.Focus{Measure: model.Outages}, Error: c.error}
+		x.Down = 4 / model.Year
+		x.Budget = c.causes
+		if got, method := SharesRemark(x), ShownOfLoss(x)[0].Method; got != c.want || method != c.method {
+			t.Errorf("%+v: got %q and the method %s", c, got, method)
+		}
+	}
+}
+
+// TestFailoverReason checks that only the members of a standby with a slow failover get that reason.
+func TestFailoverReason(t *testing.T) {
+	sys := loadSystem(t, "component db { fails every 9d repair 1h }\nstandby slow { db x 2 switch 1m }\nstandby instant { db x 2 }")
+	for name, want := range map[string]bool{"slow.db[1]": true, "instant.db[1]": false, "unknown": false} {
+		got := FailoverReason(sys, model.Cost{Name: name, Cause: model.ComponentCause})
+		if strings.HasPrefix(got, "each failover of slow counts") != want || (got != "") != want {
+			t.Errorf("%s: got %q", name, got)
 		}
 	}
 }

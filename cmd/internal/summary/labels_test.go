@@ -139,3 +139,42 @@ func TestPoolName(t *testing.T) {
 		}
 	}
 }
+
+func TestLabelsOfEvents(t *testing.T) {
+	for want, e := range map[string]model.Event{
+		"Clerk (scheduled maintenance)":    {Name: model.Name{Declared: "clerk", Role: judge.UnnamedMaintenance}.String(), Cause: model.MaintenanceCause},
+		"scheduled maintenance":            {Name: judge.UnnamedMaintenance, Cause: model.MaintenanceCause},
+		"patching (scheduled maintenance)": {Name: "patching", Cause: model.MaintenanceCause},
+		"Storefront (bad deploys)":         {Name: "shop", Title: "Storefront", Cause: model.DeploysCause},
+	} {
+		if got := titledNames().Event(e); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	module := model.Event{Name: "clerk", Cause: model.ModuleCause}
+	if got := titledNames().Event(module); got != module.Label() {
+		t.Errorf("a module is labeled %q, want %q", got, module.Label())
+	}
+}
+
+func TestLabelsOfRows(t *testing.T) {
+	crash := &[]model.ModeShare{{Name: "crash", Share: 1}}
+	work := model.Name{Declared: "clerk", Role: judge.UnnamedMaintenance}.String()
+	for want, entries := range map[string][]model.Cost{
+		"Bad deploys of 2 services": {{Name: "shop", Cause: model.DeploysCause}, {Name: "api", Cause: model.DeploysCause}},
+		"2 services (crash)":        {{Name: "shop", Cause: model.ItselfCause, Modes: crash}, {Name: "api", Cause: model.ItselfCause, Modes: crash}},
+		"2 components (waiting for dns)": {
+			{Name: "shop waiting for dns", Cause: model.StartCause}, {Name: "api waiting for dns", Cause: model.StartCause},
+		},
+		"api (bad deploys)": {
+			{Name: "api", Title: "api: config", Cause: model.DeploysCause}, {Name: "api", Title: "api: code", Cause: model.DeploysCause},
+		},
+		"Clerk (scheduled maintenance)":    {{Name: work, Cause: model.MaintenanceCause}},
+		"scheduled maintenance":            {{Name: work, Cause: model.MaintenanceCause, Own: true}},
+		"patching (scheduled maintenance)": {{Name: "patching of clerk", Cause: model.MaintenanceCause}},
+	} {
+		if got := titledNames().Cause(judge.CauseOf(entries)); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

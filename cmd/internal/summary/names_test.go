@@ -56,3 +56,50 @@ func TestOnlyReplicaHasNoNumber(t *testing.T) {
 		}
 	}
 }
+
+func TestSubjectOfFix(t *testing.T) {
+	names := NamesIn(&model.System{Nodes: []model.Node{
+		{Name: "sure", Title: "Site failover", Waiting: &model.Waiting{Succeeds: model.ProbOf(1)}},
+		{Name: "shaky", Title: "Database", Waiting: &model.Waiting{Succeeds: model.ProbOf(0.9)}},
+		{Name: "web", Title: "Shop"},
+	}})
+	for _, c := range []struct {
+		change       model.Change
+		subject      model.Event
+		name, detail string
+	}{
+		{model.HalfRepair, model.Event{Name: "shaky", Cause: model.TakeoverCause}, "Database", "when it works"},
+		{model.HalfFailed, model.Event{Name: "shaky", Cause: model.TakeoverCause}, "Database", ""},
+		{model.HalfRepair, model.Event{Name: "shaky", Cause: model.ItselfCause}, "Database", ""},
+		{model.HalfRepair, model.Event{Name: "sure", Cause: model.TakeoverCause}, "sure", ""}, // The fix has the word "failover".
+		{model.HalfRepair, model.Event{Name: "sure", Cause: model.ItselfCause}, "Site failover", ""},
+		{model.HalfBad, model.Event{Name: "web", Title: "Shop: config", Cause: model.DeploysCause}, "Shop: config", ""},
+		{model.HalfBad, model.Event{Name: "web", Cause: model.DeploysCause}, "Shop", ""},
+		{model.HalfRepair, model.Event{Name: "web", Title: "Shop: crash", Cause: model.ItselfCause}, "Shop", ""},
+	} {
+		if got := names.Fix(model.Improvement{Change: c.change, Subject: c.subject}).Subject; got.Name != c.name || got.Detail != c.detail {
+			t.Errorf("%s of %s: got %q and %q, want %q and %q", c.change, c.subject.Name, got.Name, got.Detail, c.name, c.detail)
+		}
+	}
+}
+
+// TestRarerMaintenanceKeepsAges has two services whose pods wear out. One of them also has a maintenance that renews.
+func TestRarerMaintenanceKeepsAges(t *testing.T) {
+	names := NamesIn(loadSystem(t, `component pod { fails every weibull(shape 3, mean 9d) repair 5m }
+		service ages { runs pod x 2  maintenance every 7d for 1m rolling }
+		service renewed { runs pod x 2  maintenance every 7d for 1m rolling  maintenance every 1d for 1m rolling renews }`))
+	for _, c := range []struct {
+		change model.Change
+		owner  string
+		want   bool
+	}{
+		{model.HalfOften, "ages", true},
+		{model.HalfOften, "renewed", false},
+		{model.HalfRepair, "ages", false},
+	} {
+		fix := model.Improvement{Change: c.change, Move: &model.Move{Owners: []string{c.owner}}}
+		if got := names.Fix(fix).KeepsAges; got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}

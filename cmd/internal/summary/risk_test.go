@@ -27,3 +27,10 @@ func TestMissedWindows(t *testing.T) {
 		}
 	}
 }
+
+func TestRiskWithoutValues(t *testing.T) {
+	got := RiskLines(&judge.Risk{Obstacle: judge.NoRepairTime, Subjects: []string{"db"}}, quantity.Brief, false)
+	if want := "missed windows and pages need a `repair` time for db"; len(got) != 1 || got[0] != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

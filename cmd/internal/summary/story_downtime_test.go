@@ -33,3 +33,16 @@ func TestIsBesideDowntime(t *testing.T) {
 		}
 	}
 }
+
+// TestLateAnswersBesideDowntime has 3 % of late answers where 1 % may be. Failed requests matter from a tenth of the excess.
+func TestLateAnswersBesideDowntime(t *testing.T) {
+	sys := loadSystem(t, twoServices)
+	q := &model.Requirement{Measure: model.Answered, AtLeast: true, Bound: model.ProbOf(0.99)}
+	v := model.Verdict{Requirement: q, Status: model.Fail, Value: new(model.Share(model.Answered, model.ProbOf(0.97)))}
+	for failed, want := range map[float64]bool{0.0019: true, 0.0021: false} {
+		r := model.Result{Target: sys.Targets[0], Values: []model.Value{{Measure: model.Unavailability, Value: failed}}}
+		if got := NewStory(sys, nil, []model.Result{r}, []model.Verdict{v}).IsBesideDowntime(); got != want {
+			t.Errorf("%g fail: got %v", failed, got)
+		}
+	}
+}

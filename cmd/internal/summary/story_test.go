@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -46,6 +47,71 @@ func TestContenders(t *testing.T) {
 	} {
 		got := Contenders(loadSystem(t, twoServices+c.more), strings.Fields(c.selected))
 		if strings.Join(got, " ") != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+// TestStoryCompares checks that several headline services are compared if they are selected, or are alternatives that miss
+// nothing.
+func TestStoryCompares(t *testing.T) {
+	for _, c := range []struct {
+		more, selected string
+		status         model.Status
+		want           bool
+	}{
+		{want: true},
+		{more: "# [public: a, b]"},
+		{more: "# [public: a, b]", selected: "a b", want: true},
+		{more: "service c { needs a }\nservice d { needs a }"},
+		{more: "quorum q { db x 3 }\nservice c { needs q }\nservice d { needs q }", want: true},
+		{more: "slo a 99%\nslo b 99%", status: model.Pass},
+		{more: "require a.mttf >= 1d\nrequire b.mttf >= 1d", status: model.Pass, want: true},
+		{more: "require a.mttf >= 1d\nrequire b.mttf >= 1d", status: model.Fail},
+	} {
+		sys := loadSystem(t, twoServices+c.more)
+		var verdicts []model.Verdict
+		for i := range sys.Requirements {
+			verdicts = append(verdicts, model.Verdict{Requirement: &sys.Requirements[i], Status: c.status})
+		}
+		if got := NewStory(sys, strings.Fields(c.selected), nil, verdicts).Compares; got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
+// TestLeadOfLostData checks that a missed limit on data loss counts for a service that uses the store.
+func TestLeadOfLostData(t *testing.T) {
+	const design = `component disk { fails every 1y repair 1h loses data }
+		store data { disk x 3 read 1 write 2 backup every 1d restore 1h }
+		service blog { fails every 1y repair 1h }
+		service shop { needs data.write }
+		require data.rpo <= 1h
+		`
+	for _, more := range []string{"", "slo blog 99%", "slo blog 99%\nservice cart { needs data.read }"} {
+		sys := loadSystem(t, design+more)
+		if got := NewStory(sys, nil, nil, []model.Verdict{{Requirement: &sys.Requirements[0], Status: model.Fail}}).Lead; got != "shop" {
+			t.Errorf("%q: got %s, want shop", more, got)
+		}
+	}
+}
+
+// TestManyContenders checks that the downtime picks the lead among many services without requirements.
+func TestManyContenders(t *testing.T) {
+	const limits = "require s0.mttf >= 1d\nrequire s1.mttf >= 1d\n"
+	for _, c := range []struct {
+		text           string
+		services, want int
+	}{
+		{"", FewServices, 0},
+		{"", FewServices + 1, FewServices + 1},
+		{limits, FewServices + 1, 0},
+	} {
+		text := c.text
+		for i := range c.services {
+			text += fmt.Sprintf("service s%d { fails every 9d repair 1h }\n", i)
+		}
+		if got := Contenders(loadSystem(t, text), nil); len(got) != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}
 	}

@@ -25,3 +25,31 @@ func TestSharesInCases(t *testing.T) {
 		}
 	}
 }
+
+func TestSaysNothing(t *testing.T) {
+	for _, c := range []struct {
+		measure   model.Measure
+		low, high float64
+		note      string
+		want      bool
+	}{
+		{model.Degraded, 0.04, 0.95, model.AssumedRepair.Note(), true},
+		{model.Degraded, 0.06, 0.95, model.AssumedRepair.Note(), false},
+		{model.Degraded, 0.04, 0.95, "", false},
+		{model.Nines, 2, 4, model.AssumedRepair.Note(), false},
+		{model.Outages, 2, 4, model.AssumedRepair.Note(), false},
+	} {
+		v := model.Value{Measure: c.measure, Method: model.Approximate, Bounded: true, Low: c.low, High: c.high, Note: c.note}
+		if got := SaysNothing(v); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
+// A sentence has no place for "unknown", so it keeps even a range that says nothing.
+func TestUselessRangeInProse(t *testing.T) {
+	v := model.Value{Measure: model.Outages, Method: model.Approximate, Bounded: true, Value: 5, Low: 1, High: 50}
+	if Shown(v) != "unknown" || InProse(v) != Full.Shown(v) {
+		t.Errorf("got %q in a table and %q in a sentence", Shown(v), InProse(v))
+	}
+}

@@ -39,3 +39,16 @@ func TestWideSimulatedIntervals(t *testing.T) {
 		}
 	}
 }
+
+func TestBoundsInProse(t *testing.T) {
+	availability := model.Value{Measure: model.Availability, Low: 0.987654, High: 0.998761}
+	availability.Complement = model.Estimate{Low: 0.001239, High: 0.012346}
+	for want, v := range map[string]model.Value{
+		"12 min and 1.9 d":     {Measure: model.Downtime, Low: 12.9 * 60, High: 1.81 * 86400},
+		"98.76 % and 99.877 %": availability,
+	} {
+		if got := BoundsInProse(v); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
