@@ -303,3 +303,16 @@ func TestAllCommandsHaveOneRange(t *testing.T) {
 		}
 	}
 }
+
+// Only the `sla` is implied, whatever shares its line or its column.
+func TestSLABesideMissedRequirements(t *testing.T) {
+	const service = "service s { needs db  "
+	text := "slo s 99.95%\n" + service + "sla 99.9% }  slo s 99.96%\n" + strings.Repeat(" ", len(service)) + "slo s 99.97%\n" +
+		"component db { fails every 30d repair 1h }"
+	want := []model.Status{model.Fail, model.Fail, model.Undecided, model.Fail}
+	for _, quick := range []bool{false, true} {
+		if got := statusesOf(checkOf(t, text, CheckOptions{DecideOptions: DecideOptions{Quick: quick}})); !slices.Equal(got, want) {
+			t.Errorf("quick %t: got %v, want %v", quick, got, want)
+		}
+	}
+}

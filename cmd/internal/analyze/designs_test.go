@@ -67,3 +67,27 @@ func TestCompareDesigns(t *testing.T) {
 		t.Error("got no error for a design with neither the service nor a lead")
 	}
 }
+
+// A service that ends up down for good has no yearly downtime to compare.
+func TestNoChangeOfDesignsThatEndDown(t *testing.T) {
+	design := func(repair string) Design {
+		return Design{Analyzer: analyzerOf(t, load.Stdin, "service s { fails every 99h "+repair+" }"), Evaluation: &Evaluation{}}
+	}
+	repaired, unrepaired := design("repair 1h"), design("")
+	for i, designs := range [][]Design{{repaired, repaired}, {repaired, unrepaired}, {unrepaired, repaired}} {
+		rows, err := CompareDesigns(t.Context(), designs, "s")
+		if err != nil || rows[0].Change != nil || (rows[1].Change != nil) != (i == 0) {
+			t.Errorf("pair %d: got %+v and %v", i, rows, err)
+		}
+	}
+}
+
+func TestLeadWith(t *testing.T) {
+	for service, want := range map[string]string{"db": "db", "missing": "shop"} {
+		a := analyzerOf(t, load.Stdin, "service db { fails every 99h repair 1h }\nservice shop { needs db }")
+		a.Tell(nil)
+		if story := a.LeadWith(service); story.Lead != want || story.Services[0] != want {
+			t.Errorf("%s: %s leads %q", service, story.Lead, story.Services)
+		}
+	}
+}

@@ -2,9 +2,14 @@ package analyze
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"strings"
 	"testing"
+
+	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/input/load"
+	"nines/model"
 )
 
 // unevenText returns the note on a comparison of the service shop in some models, or "". The files are a.nines, b.nines and so on.
@@ -121,6 +126,91 @@ func TestUnevenNotes(t *testing.T) {
 		got := unevenText(t, c.texts...)
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" || strings.Count(got, "uneven") > 1 {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestBreakEven(t *testing.T) {
+	near := func(x, margin float64) model.Value {
+		return model.Value{Method: model.Approximate, Value: x, Bounded: true, Low: x - margin, High: x + margin}
+	}
+	for name, c := range map[string]struct {
+		power, scale float64 // the downtime is 100 + scale * unavailability^power
+		margin       float64 // of the downtime and of the goal
+		goal, want   float64
+		known        bool
+	}{
+		"single":           {power: 1, scale: 1e5, goal: 223, want: 1.2e-3, known: true},
+		"pair":             {power: 2, scale: 1e6, goal: 1000, want: 0.03, known: true},
+		"three":            {power: 3, scale: 1e12, goal: 8100, want: 2e-3, known: true},
+		"below the guess":  {power: 1, scale: 1e7, goal: 150, want: 5e-6, known: true},
+		"always worse":     {power: 1, scale: 1e5, margin: 1, goal: 97, known: true},
+		"perhaps worse":    {power: 1, scale: 1e5, margin: 2, goal: 97},
+		"never as bad":     {power: 1, scale: 100, goal: 160},
+		"no effect":        {power: 1, goal: 200},
+		"small errors":     {power: 1, scale: 1e5, margin: 4.9, goal: 200, want: 1e-3, known: true},
+		"too large errors": {power: 1, scale: 1e5, margin: 5.1, goal: 200},
+	} {
+		calls := 0
+		got, known := breakEven(func(down float64) (model.Value, bool) {
+			if calls++; !(0 < down && down <= 0.5) {
+				t.Errorf("%s: tried the unavailability %g", name, down)
+			}
+			return near(100+c.scale*math.Pow(down, c.power), c.margin), true
+		}, near(c.goal, c.margin))
+		if known != c.known || known && got != c.want || calls > 4 { // Two points give a power exactly.
+			t.Errorf("%s: got %g and %t after %d evaluations", name, got, known, calls)
+		}
+	}
+	if _, known := breakEven(func(float64) (model.Value, bool) { return model.Value{}, false }, near(1, 0)); known {
+		t.Error("got a result without any downtime")
+	}
+}
+
+// The replicas of a declaration count together. Deploys are listed failures, even if their service states an availability.
+func TestStatedAndListedDowntime(t *testing.T) {
+	a := analyzerOf(t, load.Stdin, `component db { unavailability 1e-5 repair 1h }
+		component lb { fails every 100000h repair 3h }
+		service shop { unavailability 4e-5 repair 1h  deploys 1/100000h bad 100% detect 1h rollback 4h  needs lb, all of db x 2 }`)
+	found, err := a.Results(t.Context(), Question{Targets: []string{"shop"}, LongRun: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, _ := Design{Analyzer: a, Evaluation: &Evaluation{}}.contender(t.Context(), found.Results[0])
+	for want, got := range map[float64]float64{2e-5: c.stated["db"], 6e-5: c.downtimeFrom(c.costliestFirst()), 3e-5 + 5e-5: c.listed} {
+		if !(math.Abs(got/model.Year/want-1) < 1e-3) {
+			t.Errorf("got an unavailability of %g, want %g", got/model.Year, want)
+		}
+	}
+}
+
+func TestIsUnevenBeside(t *testing.T) {
+	with := func(listed float64, stated map[string]float64) contender {
+		c := contender{Design: Design{Analyzer: &Analyzer{Model: &compiled.Model{System: &model.System{}}}}, listed: listed, stated: stated}
+		c.downtime.Value = listed + c.downtimeFrom(c.costliestFirst())
+		for name := range stated {
+			c.System.Nodes = append(c.System.Nodes, model.Node{Name: name})
+		}
+		return c
+	}
+	type downtimes = map[string]float64
+	for name, c := range map[string]struct {
+		own, rival contender
+		want       bool
+	}{
+		"mostly stated":        {with(9, downtimes{"db": 10}), with(1, nil), true},
+		"mostly listed":        {with(11, downtimes{"db": 10}), with(1, nil), false},
+		"two that add up":      {with(9, downtimes{"db": 5, "mq": 5}), with(1, nil), true},
+		"a similar namesake":   {with(1, downtimes{"db": 10}), with(99, downtimes{"db": 14}), false},
+		"another namesake":     {with(1, downtimes{"db": 10}), with(99, downtimes{"db": 16}), true},
+		"a similar other name": {with(1, downtimes{"db": 14}), with(99, downtimes{"pg": 10}), false},
+		"another other name":   {with(1, downtimes{"db": 16}), with(99, downtimes{"pg": 10}), true},
+		"both have db":         {with(2, downtimes{"db": 10}), with(99, downtimes{"db": 1, "pg": 10}), true},
+		"both have pg":         {with(2, downtimes{"db": 10, "pg": 1}), with(99, downtimes{"pg": 10}), true},
+		"a stated rival":       {with(1, downtimes{"db": 10}), with(15, downtimes{"db": 16}), false},
+	} {
+		if got := c.own.isUnevenBeside(c.rival); got != c.want {
+			t.Errorf("%s: got %t", name, got)
 		}
 	}
 }

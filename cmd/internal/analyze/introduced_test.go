@@ -26,3 +26,21 @@ func TestDiffSoftensOnlyNewDependencies(t *testing.T) {
 		}
 	}
 }
+
+func TestDiffMovesReplicasOnlyAfterANewPlacement(t *testing.T) {
+	system := func(repair, place string) *model.System {
+		return analyzerOf(t, load.Stdin, "domain zone[2] { fails every 1y repair 1h }\n"+
+			"component pod { fails every 9d repair "+repair+" }\nservice s { runs pod x 2 in "+place+" }").System
+	}
+	before := system("1h", "zone")
+	pod := model.Event{Name: "s.pod", Cause: model.ComponentCause}
+	for isMoved, after := range map[bool]*model.System{true: system("1h", "zone[1]"), false: system("2h", "zone")} {
+		isOffered := introducedBy(before, after, "s")
+		for _, change := range []model.Change{model.SpreadOut, model.AddDomain, model.Unpin, model.HalfRepair} {
+			got := isOffered(model.Improvement{Change: change, Subject: pod, Affects: []model.Event{pod}})
+			if got != (isMoved != (change == model.HalfRepair)) {
+				t.Errorf("moved %t: %s is offered: %t", isMoved, change, got)
+			}
+		}
+	}
+}

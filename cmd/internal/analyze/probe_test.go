@@ -31,3 +31,15 @@ func TestProberRunsOut(t *testing.T) {
 		t.Error("want a further verdict after three slow points, and none after two")
 	}
 }
+
+// The service is up for 90 % of the time. Limits on other measures do not count.
+func TestClearMiss(t *testing.T) {
+	for slo, want := range map[string]bool{"50%": false, "99%": true} {
+		a := yearAnalyzer(t, "service s { fails every 9d repair 1d }\nrequire s.outages <= 1/y\nslo s "+slo)
+		p := newProber([]*Analyzer{a})
+		left := p.left
+		if got := p.clearlyMisses(answer.WithoutSolver(t.Context()), a); got != want || left-p.left <= a.setupWork()+1000*answer.StepsPerEvent {
+			t.Errorf("slo %s: got %t for %d steps", slo, got, left-p.left)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"math"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"nines/cmd/internal/input/compiled"
@@ -162,5 +163,34 @@ func BenchmarkTypicalYear(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		typicalYear(b, a, a.Headline()[0], 0)
+	}
+}
+
+func TestEachMonthHasItsErrors(t *testing.T) {
+	year := typicalYear(t, yearAnalyzer(t, "service s { errors 1%  fails every 1000000y repair 1s }"), "s", 1)
+	for i, month := range year.Months {
+		if want := 0.01 * 30 * 86400; month.Errors < 0.999*want || month.Errors > 1.001*want {
+			t.Errorf("month %d: errors cost %gs, want %g", i, month.Errors, want)
+		}
+	}
+}
+
+func TestOutagesCountAsInTheSLO(t *testing.T) {
+	const long = " counting outages over 5m\n"
+	for requirements, want := range map[string]float64{
+		"require s.downtime <= 99h/y" + long:                  300,
+		"require s.downtime <= 99h/y" + long + "slo s 50%":    0,
+		"require s.outages <= 99/y" + long:                    0,
+		"require other.downtime <= 99h/y" + long:              0,
+		"require s.downtime <= 1h/y" + long + "slo s 50%":     300,
+		"require s.downtime <= 99h/y" + long + "slo other 9%": 300,
+	} {
+		a := yearAnalyzer(t, "service s { fails every 9d repair 1h }\nservice other { fails every 9d repair 1h }\n"+requirements)
+		name, err := a.asInSLO(t.Context(), "s")
+		for _, target := range a.System.Targets {
+			if err != nil || target.Name == name && (target.Over != want || !strings.HasPrefix(name, "s")) {
+				t.Errorf("%s: got %q and %v", requirements, name, err)
+			}
+		}
 	}
 }

@@ -198,3 +198,14 @@ func TestShockRepairFix(t *testing.T) {
 		t.Errorf("got the fixes %v, want one for the shock that saves %g s", x.Improvements, want)
 	}
 }
+
+func TestOnlySimulatedExplanationsGetNotesOnTheSimulation(t *testing.T) {
+	notes := []model.Diagnostic{{Code: montecarlo.CautionCode}, {Code: judge.SimulatedCode}, {Code: "N239"}}
+	for method, want := range map[model.Method]int{model.Exact: 0, model.Simulated: 2} {
+		r := model.Result{Values: []model.Value{{Measure: model.Unavailability, Method: method}}}
+		found := &Explanations{List: []model.Explanation{{Result: r}}}
+		if found.updateNotes(nil, notes); len(found.Notes) != want {
+			t.Errorf("%s: got %+v", method, found.Notes)
+		}
+	}
+}

@@ -106,3 +106,17 @@ func TestHarmlessFailuresInSmallDiagrams(t *testing.T) {
 		t.Errorf("got %d results from %d MB", len(got), megabytes)
 	}
 }
+
+// The steady state says nothing about a mission, so it cannot show that failures are harmless.
+func TestNoHarmlessFailuresWithoutRepair(t *testing.T) {
+	for repair, isRemoved := range map[string]bool{"repair 1h": true, "": false} {
+		sys := load(t, `component pod { fails every 1d repair 1m }
+			component db { fails every 1y repair 1h }
+			component probe { fails every 1y `+repair+` }
+			service s { runs pod x 6  needs db }
+			service other { needs probe }`)
+		if got := withoutHarmlessFailures(t.Context(), sys, []string{"s"}, 0.01) != sys; got != isRemoved {
+			t.Errorf("%q: failures are removed: %t", repair, got)
+		}
+	}
+}

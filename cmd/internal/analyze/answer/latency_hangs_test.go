@@ -114,3 +114,49 @@ func TestHangsOfDomainAndComponentAddUp(t *testing.T) {
 		t.Errorf("got %+v late, want bounds that end just above %g", got, want)
 	}
 }
+
+// TestHangsAsPausesOrStalls checks which hangs are calculated, and the bound on the share of requests that the others delay.
+func TestHangsAsPausesOrStalls(t *testing.T) {
+	const (
+		hangs   = "hangs every 100s for fixed(2s) "
+		silent  = "fails silent every 1000s detect 10s repair 1s "
+		renewed = "maintenance every 1d for 1s announced renews"
+		long    = (2 - 0.95) / 102 // the share of tries that a hang fails, with a timeout of 1 s
+		errors  = 0.1 * (1 - long)
+	)
+	for _, test := range []struct {
+		pod, service string
+		hasPauses    bool
+		stalls       float64
+	}{
+		{pod: hangs, service: "runs pod x 3 timeout 5s", hasPauses: true},
+		{pod: hangs, service: "runs 2 of pod x 3 timeout 5s", hasPauses: true},
+		{pod: hangs, service: "runs pod x 3 timeout 5s retry 1", hasPauses: true},
+		{pod: hangs + silent, service: "runs pod x 3 timeout 5s retry 1", hasPauses: true, stalls: 2 * 0.01},
+		{pod: hangs + "errors 10%", service: "runs pod x 3 timeout 1s retry 1", hasPauses: true, stalls: 2 * 0.02 * errors * (errors + long)},
+		{pod: hangs + "errors 10%", service: "calls pod timeout 5s retry 1", hasPauses: true, stalls: 0.02 * 0.1 * 0.1},
+		{pod: silent, service: "runs pod x 3 timeout 5s"},
+		{pod: silent, service: "runs pod x 3 timeout 5s retry 1", stalls: 2 * 0.01},
+
+		// A hang does more than cost one try.
+		{pod: hangs, service: "runs 2 of pod x 3 timeout 5s retry 1", stalls: 2 * 0.02},
+		{pod: hangs + silent, service: "runs 2 of pod x 3 timeout 5s retry 2", stalls: 3 * (0.02 + 0.01)},
+		{pod: hangs, service: "runs pod x 3 timeout 5s retry 1 deadline 8s", stalls: 2 * 0.02},
+		{pod: hangs + "capacity 10 rps", service: "demand 15 rps  runs pod x 3 timeout 5s retry 1", stalls: 2 * 0.02},
+		{pod: hangs, service: "runs pod x 3 timeout 5s health check every 10s fall 3", stalls: 0.02},
+
+		// No renewal changes the rate of these hangs.
+		{pod: "hangs every weibull(shape 2, mean 100s) for fixed(2s)", service: "calls pod timeout 5s", hasPauses: true},
+		{pod: hangs + "fails every weibull(shape 2, mean 9d) repair 1m " + renewed, service: "calls pod timeout 5s", hasPauses: true},
+	} {
+		text := "component pod { answers in fixed(50ms) " + test.pod + " }\nservice shop { " + test.service + " }"
+		hasPauses, stalls := false, 0.0
+		for _, step := range load(t, text+"\nrequire shop answers within 1s").Requirements[0].Latency.Steps {
+			hasPauses = hasPauses || step.Tries != nil && step.Tries.Pauses != nil
+			stalls = max(stalls, step.Stalls)
+		}
+		if hasPauses != test.hasPauses || !(math.Abs(stalls-test.stalls) <= 1e-6*test.stalls) {
+			t.Errorf("%+v: got %t and %g", test, hasPauses, stalls)
+		}
+	}
+}

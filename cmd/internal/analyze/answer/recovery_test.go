@@ -197,3 +197,14 @@ func TestDrillsEndAsTheSolverSays(t *testing.T) {
 		}
 	}
 }
+
+func TestCloseCausesOfLongOutages(t *testing.T) {
+	for every, isClose := range map[string]bool{"110d": true, "200d": false} {
+		sys := load(t, "component a { fails every 100d repair 1h }\ncomponent b { fails every "+every+" repair 1h }\n"+
+			"service s { needs a, b }\nrequire s recovers within 10m")
+		got := strings.Join(decideOne(t, sys, DecideOptions{}).Remarks, "\n")
+		if !strings.Contains(got, "downtime: a") || strings.Contains(got, "closely followed by b") != isClose {
+			t.Errorf("b fails every %s: got %q", every, got)
+		}
+	}
+}

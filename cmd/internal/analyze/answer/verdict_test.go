@@ -1,9 +1,11 @@
 package answer
 
 import (
+	"slices"
 	"testing"
 
 	"nines/model"
+	"nines/montecarlo"
 )
 
 // decideOne returns the verdict on the first requirement of sys.
@@ -72,6 +74,24 @@ func TestKnownValues(t *testing.T) {
 		}
 		if known[0].Values[0] != planted {
 			t.Errorf("%s: the known value was changed to %+v", test.name, known[0].Values[0])
+		}
+	}
+}
+
+func TestViewsBelongToTheirService(t *testing.T) {
+	sys := load(t, `service db { fails every 9d repair 1h }
+		service shop { needs db }
+		slo shop 99%
+		require shop.downtime <= 1h/y counting outages over 5m`)
+	for name, want := range map[string]int{"shop": 2, "db": 0} {
+		if got := Requirements(sys, []string{name}); len(got) != want {
+			t.Errorf("%s has %d requirements, want %d", name, len(got), want)
+		}
+	}
+	view := sys.Targets[sys.Requirements[1].Target].Name
+	for thorough, want := range map[bool][]string{false: {"shop", view}, true: nil} {
+		if got := usual.For(Results).comparable(sys, montecarlo.Options{}, thorough).Headline; !slices.Equal(got, want) {
+			t.Errorf("thorough %t: the headline is %q, want %q", thorough, got, want)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package gate
 import (
 	"math"
 	"slices"
+	"strings"
 	"testing"
 
 	"nines/cmd/internal/judge"
@@ -227,6 +228,81 @@ func TestMissingValues(t *testing.T) {
 				t.Errorf("%+v with the headline %q: got %d", test, c.After.Headline, got)
 			}
 			c.After.Headline = nil
+		}
+	}
+}
+
+// changeFrom100 returns a change of the downtime from 100 to 100 + rise, give or take margin.
+func changeFrom100(rise, margin float64) *judge.Changes {
+	before := model.Value{Measure: model.Downtime, Method: model.Exact, Value: 100}
+	after := model.Value{Measure: model.Downtime, Method: model.Exact, Value: 100 + rise}
+	if margin > 0 {
+		after.Method = model.Simulated
+		after.Bounded = true
+		after.Low = after.Value - margin
+		after.High = after.Value + margin
+	}
+	return &judge.Changes{Before: version(before), After: version(after), Edited: true}
+}
+
+func TestCasesAndReadingsMustAgree(t *testing.T) {
+	condition := Condition{Measure: model.Downtime, Direction: Rises, MaxDowntime: 2}
+	changeThatIs := func(r Reason) *judge.Changes {
+		return map[Reason]*judge.Changes{False: changeFrom100(1, 0), True: changeFrom100(3, 0), Imprecise: changeFrom100(2, 4)}[r]
+	}
+	for _, test := range []struct{ own, other, inCases, inReadings Reason }{
+		{False, False, False, False},
+		{True, True, True, True},
+		{False, True, Unknown, Unknown},
+		{True, False, Unknown, Unknown},
+		{False, Imprecise, Imprecise, Imprecise},
+		{Imprecise, False, Imprecise, Imprecise},
+		{True, Imprecise, Unknown, Imprecise},
+	} {
+		for _, isNew := range []bool{false, true} {
+			c := changeThatIs(test.own)
+			var effect judge.Effect
+			for _, in := range []*judge.Changes{c, changeThatIs(test.other)} {
+				unpaired := func(model.Measure) *judge.Difference { return nil }
+				effect.InCases = append(effect.InCases, judge.CaseEffect{Before: in.Before.Results[0], After: in.After.Results[0], Paired: unpaired})
+			}
+			c.Effects = map[string]judge.Effect{"shop": effect}
+			c.After.System.Targets[0].Assumes.Repairs = isNew
+			c.After.Results[0].Target.Assumes.Repairs = isNew
+			got := condition.Check(c, nil)
+			if got.Reason != test.inCases || strings.Contains(got.Help, "old version") != (got.Reason == Unknown && !isNew) {
+				t.Errorf("%+v, with cases in the new version %t: got %d, %q", test, isNew, got.Reason, got.Help)
+			}
+		}
+		for target, want := range []Reason{test.inReadings, test.own} {
+			c := changeThatIs(test.own)
+			reread := func() *judge.Changes { return changeThatIs(test.other) }
+			c.InReadings = []judge.Reading{{Open: model.Reading{Targets: []int{target}}, Changes: reread}}
+			if got := condition.Check(c, nil); got.Reason != want {
+				t.Errorf("%+v, with a reading of target %d: got %d, want %d", test, target, got.Reason, want)
+			}
+		}
+	}
+}
+
+// The time to failure, which is the same, decides if the lives of a service that ends up down cannot be compared.
+func TestRoughLives(t *testing.T) {
+	for _, test := range []struct {
+		measure model.Measure
+		up      float64
+		want    Reason
+	}{
+		{model.Outages, 0, False},
+		{model.Outages, 0.5, Imprecise},
+		{model.Downtime, 0, Imprecise},
+	} {
+		lasting := func() *judge.Version {
+			rough := model.Value{Measure: test.measure, Method: model.Simulated, Value: 100, Bounded: true, Low: 50, High: 150}
+			return version(model.Share(model.Availability, model.ProbOf(test.up)), model.Value{Measure: model.MTTF, Value: 2}, rough)
+		}
+		c := &judge.Changes{Before: lasting(), After: lasting(), Edited: true}
+		if got := (Condition{Measure: test.measure, Direction: Rises}).Check(c, nil).Reason; got != test.want {
+			t.Errorf("%+v: got %d", test, got)
 		}
 	}
 }

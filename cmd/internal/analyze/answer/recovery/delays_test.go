@@ -210,6 +210,7 @@ func TestDelayErrorCountsOnlyExposedTime(t *testing.T) {
 		{zone: "never fails", hours: "hours mon-fri 08:00-08:20", want: 5 * (1200 - 730.0) / model.Week},
 		{zone: "never fails", hours: "hours sun 23:50-00:10", want: (1200 - 730.0) / model.Week}, // It spans two weeks.
 		{zone: "fails every 10d repair fixed(5d)", want: 2.0 / 3},
+		{zone: "fails every 10d repair fixed(5d)  fails restart every 20d repair fixed(2d) resync fixed(3d)", want: 1 / (1 + 0.5 + 0.25)},
 	} {
 		if got := lacking(c.zone, c.hours) / whole; !(math.Abs(got-c.want) <= 1e-3*c.want) {
 			t.Errorf("%+v: got %g", c, got)

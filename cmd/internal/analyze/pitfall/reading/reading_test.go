@@ -2,6 +2,7 @@ package reading
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"path"
 	"reflect"
@@ -154,5 +155,30 @@ func TestLeastFavorable(t *testing.T) {
 				t.Errorf("got\n%swant\n%s", filled.Text()[len(e.shared):], want)
 			}
 		})
+	}
+}
+
+// The hours of a service must be at most two thirds of the week.
+func TestOneReadingForSharedDeploys(t *testing.T) {
+	m := example{}.compile(t, `deploys 5/w bad 2% detect 10m rollback 10m
+		service x { never fails  hours 08:00-20:00 }
+		service y { never fails  hours 08:00-20:00 }
+		service z { never fails  hours 03:00-20:00 }`)
+	readings := slices.DeleteFunc(Find(t.Context(), m), func(r Reading) bool { return r.Note.Code != dsl.UntimedDeploys })
+	if len(readings) != 1 || !slices.Equal(readings[0].Services, []string{"x", "y"}) || !strings.Contains(readings[0].Note.Summary, "only 50 %") {
+		t.Errorf("got %+v", readings)
+	}
+}
+
+func TestShallowCheckAddsAtMostTheRepairs(t *testing.T) {
+	m := example{}.compile(t, `component a { fails every 30d repair 1h }
+		component db { fails every 100h repair 2h  fails restart every 200h repair 1h }
+		service east { needs 1 of a x 2, db }
+		service west { runs a x 2 }
+		standby s { east, west health check every 2s fall 3 }`)
+	f := newFinder(m)
+	f.shallowCheck()
+	if len(f.found) != 1 || !(math.Abs(f.found[0].MostAdded/(2.0/100+1.0/200)-1) < 1e-9) {
+		t.Errorf("got %d readings: %+v", len(f.found), f.found)
 	}
 }
