@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 )
@@ -108,4 +109,90 @@ func TestTinyTimes(t *testing.T) {
 	if math.Abs(short.Sigma/long.Sigma-1) > 1e-9 {
 		t.Errorf("sigma is %g for short times, and %g for long ones", short.Sigma, long.Sigma)
 	}
+}
+
+// Only the lengths that are known show the precision of a table.
+func TestUnseenLength(t *testing.T) {
+	lasting := func(s float64) Incident { return Incident{Start: Origin, End: Origin.Add(seconds(s))} }
+	guessed := lasting(7)
+	guessed.guessed = true
+	for want, incidents := range map[float64][]Incident{
+		30:  {lasting(3600), guessed, {Start: Origin}},
+		5:   {lasting(20), lasting(90)},
+		0.5: {lasting(0.25)},
+	} {
+		near(t, fmt.Sprint(incidents), unseenLength(incidents), want, 0)
+	}
+}
+
+func logsOf(times ...float64) (logs []float64) {
+	for _, x := range times {
+		logs = append(logs, math.Log(x))
+	}
+	return logs
+}
+
+// TestKindsOfRepairs checks which times count as observations, as rounded and as unfinished.
+func TestKindsOfRepairs(t *testing.T) {
+	const unseen = 30
+	type times = []float64
+	for name, c := range map[string]struct {
+		prior                   float64
+		finished, guessed, open times
+		want                    [3]times
+	}{
+		"half rounded":     {finished: times{60, 0}, want: [3]times{{60}, {unseen}}},
+		"most rounded":     {finished: times{60, 0, 0}, want: [3]times{{60, unseen, unseen}}},
+		"known mean":       {prior: 90, finished: times{0}, guessed: times{50}, want: [3]times{nil, {unseen}}},
+		"longest guess":    {guessed: times{50, 70, 60}, want: [3]times{{70}}},
+		"guess of nothing": {guessed: times{0}, want: [3]times{{unseen}}},
+		"needless guess":   {finished: times{60}, guessed: times{70}, want: [3]times{{60}}},
+		"unfinished":       {open: times{0, 80}, want: [3]times{nil, nil, {80}}},
+	} {
+		r := repairTimes{prior: c.prior}
+		for kind, list := range []times{c.finished, c.guessed, c.open} {
+			for _, x := range list {
+				r.addTime(outage{guessed: kind == 1, open: kind == 2}, x, unseen)
+			}
+		}
+		r.fallBackOnGuess()
+		for i, got := range []times{r.logs, r.rounded, r.open} {
+			if !slices.Equal(got, logsOf(c.want[i]...)) {
+				t.Errorf("%s: got %+v", name, r)
+			}
+		}
+	}
+}
+
+// A time counts as at least 30 s or a tenth of the mean, whichever is less, unless a monitor has measured it.
+func TestPosteriorOfTwoTimes(t *testing.T) {
+	for _, c := range []struct {
+		short, long, countsAs float64
+		precise               bool
+	}{
+		{short: 100, long: 900, countsAs: 100},
+		{short: 2, long: 998, countsAs: 30},
+		{short: 2, long: 198, countsAs: 10},
+		{short: 2, long: 998, countsAs: 2, precise: true},
+	} {
+		p := (&repairTimes{logs: logsOf(c.short, c.long), precise: c.precise}).posterior()
+		squares := math.Pow(math.Log(c.long/c.countsAs), 2) / 2
+		near(t, fmt.Sprint("mu of ", c), p.mu, math.Log(c.long*c.countsAs)/2, 1e-12)
+		near(t, fmt.Sprint("variance of ", c), p.variance, (4*1.2*1.2+squares)/5, 1e-12)
+	}
+}
+
+// Each possible mean is the average of the rounded times and of the mean that the measured ones give.
+func TestPosteriorWithRoundedTimes(t *testing.T) {
+	r := repairTimes{logs: logsOf(600, 900, 1500)}
+	measured := r.posteriorMeans()
+	r.rounded = logsOf(30, 20)
+	all := r.posteriorMeans()
+	for _, i := range []int{0, len(all) / 2, len(all) - 1} {
+		near(t, fmt.Sprint("value ", i), all[i].value, (3*measured[i].value+30+20)/5, 1e-12)
+	}
+	r.logs = slices.Repeat(logsOf(600, 900), 4) // With the rounded times, these are manyRepairs.
+	r.open = logsOf(450)
+	e, _ := r.estimateMean(r.posteriorMeans())
+	near(t, "the time per finished repair", e.Value, (4*1500+30+20+450)/10, 1e-12)
 }

@@ -35,6 +35,7 @@ func TestTCPProbes(t *testing.T) {
 		{image: "web", probes: liveness + "readinessProbe: {grpc: {port: 1}},", unready: 30},
 		{image: "web", probes: "livenessProbe: {exec: {command: [ok]}}," + readiness, detect: 30},
 		{image: "postgres", probes: liveness + readiness},
+		{image: "valkey", probes: liveness + readiness, detect: 60, unready: 30},
 		{image: "redis", probes: liveness + readiness, detect: 60, unready: 30},
 	} {
 		text := running(c.image, manifest("Deployment", "a", "", "", c.probes))
@@ -69,6 +70,10 @@ func TestDataOnNode(t *testing.T) {
 		{"Deployment", "web", "hostPath: {path: /tmp/db}", "mountPath: /var/lib/db", "", "", true},
 		{"Deployment", "postgres", "hostPath: {path: /tmp/db}", "mountPath: /data", "", "", true},
 		{"Deployment", "kafka", "hostPath: {path: /srv/logs}", "mountPath: /logs", "", "", true},
+		{"Deployment", "web", "hostPath: {path: /srv}", "mountPath: /tmp/work", "", "", false},
+		{"Deployment", "postgres", "hostPath: {path: /srv}", "mountPath: /tmp/work", "", "", true},
+		{"Deployment", "web", "hostPath: {path: /}", "mountPath: /host", "", "", false},
+		{"Deployment", "web", "hostPath: {path: /srv/agent, type: Socket}", "mountPath: /agent", "", "", false},
 		{"DaemonSet", "minio", "hostPath: {path: /srv}", "mountPath: /data", "", "", true},
 		{"DaemonSet", "web", "hostPath: {path: /srv}", "mountPath: /data", "", "", false},
 		{"Deployment", "web", "hostPath: {path: /srv}", "mountPath: /data, readOnly: true", "", "", false},
@@ -136,6 +141,8 @@ func TestSpotNodes(t *testing.T) {
 		affinity(karpenter + "NotIn, values: [on-demand]"):             onSpot,
 		affinity(karpenter + "NotIn, values: [spot]"):                  offSpot,
 		affinity(karpenter + "Exists"):                                 anyCapacity,
+		affinity(karpenter + "DoesNotExist"):                           anyCapacity,
+		affinity(gke + "NotIn, values: ['false']"):                     anyCapacity,
 		affinity(gke + "Exists"):                                       onSpot,
 		affinity(gke + "DoesNotExist"):                                 offSpot,
 		affinity(gke+"DoesNotExist", gke+"Exists"):                     onSpot,
@@ -170,6 +177,9 @@ func TestProxyOfRoute(t *testing.T) {
 	onNodePort := func(text string) string { return strings.Replace(text, "LoadBalancer", "NodePort", 1) }
 	const ingress = "--- {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: r}, " +
 		"spec: {defaultBackend: {service: {name: web}}}}\n"
+	const ingressRoute = "--- {apiVersion: traefik.io/v1alpha1, kind: IngressRoute, metadata: {name: r}, " +
+		"spec: {routes: [{services: [{name: web}]}]}}\n"
+	alsoInMesh := strings.Replace(gateway("gke-l7-rilb"), "parentRefs: [", "parentRefs: [{kind: Service, name: web}, ", 1)
 	const selecting = "--- {apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: door, namespace: edge}, " +
 		"spec: {selector: {istio: public}}}\n"
 	public := strings.Replace(proxy("a", "auto"), "labels: {", "labels: {istio: public, ", 1)
@@ -182,12 +192,16 @@ func TestProxyOfRoute(t *testing.T) {
 
 		onNodePort(proxy("a", "traefik")) + gateway("traefik"): "a",
 		onNodePort(proxy("a", "traefik")) + ingress:            "",
+		onNodePort(proxy("a", "traefik")) + ingressRoute:       "",
 		onNodePort(both) + ingress:                             "b",
 
 		proxy("a", "traefik") + elsewhere:             "a?",
 		onNodePort(proxy("a", "traefik")) + elsewhere: "",
 		onNodePort(proxy("a", "traefik")) + route:     "a?",
 		owned + elsewhere:                             "a",
+
+		proxy("a", "traefik") + alsoInMesh:                        "",
+		proxy("a", "kong") + proxy("b", "kong") + gateway("kong"): "a? b?",
 
 		both + gateway("traefik"):                      "a",
 		both + gateway("public") + class:               "b",
@@ -237,6 +251,8 @@ func TestSpares(t *testing.T) {
 		list = strings.NewReplacer("v1", "destination: {host: a, subset: v1}", "v2", "destination: {host: a, subset: v2}").Replace(list)
 		return versions + resource("networking.istio.io", "VirtualService", "http: ["+list+"]")
 	}
+	caller := strings.Replace(manifest("Deployment", "b", "", "", "env: [{name: API_URL, value: 'http://a'}],"),
+		"spec: {selector:", "spec: {type: LoadBalancer, selector:", 1)
 	local := func(more string) string {
 		return strings.Replace(manifest("Deployment", "a", "replicas: 3,", "", ""), "spec: {selector:", "spec: {"+more+", selector:", 1)
 	}
@@ -245,6 +261,8 @@ func TestSpares(t *testing.T) {
 		instances, needed, uncounted int
 	}{
 		{postgres(2, "number: 1"), 2, 2, 0},
+		{postgres(1, "number: 1"), 1, 0, 0},
+		{postgres(2, "number: 2"), 2, 2, 0},
 		{postgres(4, "number: 2"), 4, 3, 0},
 		{postgres(2, "number: 1, dataDurability: preferred"), 2, 0, 0},
 		{patroni("synchronous_mode_strict: true"), 2, 2, 0},
@@ -254,6 +272,12 @@ func TestSpares(t *testing.T) {
 		{search("{count: 1}, {count: 2, config: {node.master: false}}"), 1, 0, 2},
 		{search(masters + "{count: 4, config: {node.roles: [data_hot]}}"), 3, 0, 4},
 		{search(masters + "{count: 1, config: {node.roles: [data]}}"), 1, 0, 3},
+		{search("{count: 2}, {count: 1}"), 3, 0, 0},
+		{search("{count: 2, config: {node.roles: [master]}}, {count: 1, config: {node.roles: [data]}}"), 2, 0, 1},
+		{search("{count: 5, config: {node.roles: [master]}}, {count: 2, config: {node.roles: [data]}}"), 3, 0, 4},
+		{strings.Replace(routes("{route: [{v1}]}"), "labels: {v: v1}", "labels: {app: a}", 1), 5, 0, 0},
+		{routes("{route: [{v2, weight: 10}, {v1, weight: 90}]}"), 3, 0, 2},
+		{routes("{route: [{v2, weight: 50}, {v1, weight: 50}]}"), 2, 0, 3},
 		{routes("{route: [{destination: {host: a}}]}"), 5, 0, 0},
 		{routes("{route: [{v1}]}"), 3, 0, 2},
 		{routes("{route: [{v1, weight: 90}, {v2, weight: 10}]}"), 3, 0, 2},
@@ -264,6 +288,8 @@ func TestSpares(t *testing.T) {
 		{routes("{match: [{sourceLabels: {app: tester}}, {uri: {prefix: /new}}], route: [{v2}]}, {route: [{v1}]}"), 2, 0, 3},
 		{routes("{match: [{sourceLabels: {app: web}}], route: [{v2}]}"), 2, 0, 3},
 		{routes("{match: [{uri: {prefix: /new}}], route: [{v2}]}, {route: [{v1}]}"), 2, 0, 3},
+		{local("internalTrafficPolicy: Local, type: LoadBalancer") + caller, 1, 0, 2},
+		{running("traefik", local("internalTrafficPolicy: Local, type: LoadBalancer")) + caller, 3, 0, 0},
 		{local("internalTrafficPolicy: Cluster"), 3, 0, 0},
 		{local("internalTrafficPolicy: Local"), 1, 0, 2},
 		{local("internalTrafficPolicy: Local, type: LoadBalancer"), 3, 0, 0},
@@ -299,6 +325,73 @@ func TestPoliciesAddUp(t *testing.T) {
 	} {
 		if s, _ := serviceIn(t, pods+policies, "api"); reflect.DeepEqual(s.Calls, without.Calls) != hasCall {
 			t.Errorf("%s: got %+v", policies, s.Calls)
+		}
+	}
+}
+
+// The one pod that counts has no spread, and is down during a deploy if its workload stops it first.
+func TestOnlyPodThatCounts(t *testing.T) {
+	for kind, isRecreated := range map[string]bool{"Deployment": false, "StatefulSet": true} {
+		text := strings.Replace(manifest(kind, "a", "replicas: 3,", "", ""),
+			"spec: {selector:", "spec: {internalTrafficPolicy: Local, selector:", 1)
+		s, claims := serviceIn(t, text, "a")
+		if s.Spread != topology.Anywhere || s.Recreated != isRecreated || !strings.Contains(claims, "as 1 of its 3 pods") {
+			t.Errorf("%s: got %+v and %q", kind, s, claims)
+		}
+	}
+}
+
+func TestRemarks(t *testing.T) {
+	const (
+		mount  = "volumeMounts: [{name: v, mountPath: /data}],"
+		folder = "volumes: [{name: v, hostPath: {path: /srv}}],"
+		volume = "volumes: [{name: v, persistentVolumeClaim: {claimName: c}}],"
+		claim  = "--- {kind: PersistentVolumeClaim, metadata: {name: c}, spec: {accessModes: [ReadWriteOnce], volumeName: pv}}\n"
+		local  = "--- {kind: PersistentVolume, metadata: {name: pv}, spec: {local: {path: /mnt}}}\n"
+		spot   = "nodeSelector: {karpenter.sh/capacity-type: spot},"
+	)
+	for _, c := range []struct{ spec, pod, container, others, want string }{
+		{},
+		{pod: spot, want: "it selects spot nodes"},
+		{pod: folder, container: mount, want: "its data is in a hostPath, which stays on one node"},
+		{pod: spot, container: "livenessProbe: {tcpSocket: {port: 1}},",
+			want: "it selects spot nodes; a tcpSocket probe does not detect a hang"},
+		{"replicas: 2,", volume, mount, claim, "pods that share a ReadWriteOnce claim share a node, and count as one"},
+		{"replicas: 2,", volume, mount, claim + local, "pods that share a folder of one node count as one"},
+	} {
+		if s, _ := serviceIn(t, manifest("Deployment", "a", c.spec, c.pod, c.container)+c.others, "a"); s.Remark != c.want {
+			t.Errorf("%+v: got %q", c, s.Remark)
+		}
+	}
+}
+
+// A hostPath gets no question if the pods are tied to a node or a zone anyway, or are left out.
+func TestNoQuestionAboutHostPath(t *testing.T) {
+	const folder = "volumes: [{name: v, hostPath: {path: /srv}}"
+	for _, c := range []struct{ image, pod string }{
+		{"web", "nodeName: n1," + folder + "],"},
+		{"web", folder + ", {name: w, persistentVolumeClaim: {claimName: c}}],"},
+		{"grafana", folder + "],"},
+	} {
+		text := running(c.image, manifest("Deployment", "a", "replicas: 3,", c.pod, "volumeMounts: [{name: v, mountPath: /data}],"))
+		if _, claims := serviceIn(t, text+manifest("Deployment", "b", "", "", ""), "b"); strings.Contains(claims, "hostPath") {
+			t.Errorf("%+v: got %q", c, claims)
+		}
+	}
+}
+
+// Of the workloads behind one Service, the slowest probe counts. A fix names a file only if that has them all.
+func TestPoolInTwoFiles(t *testing.T) {
+	file := func(name string, period int) topology.File {
+		text := manifest("Deployment", name, "", "nodeSelector: {topology.kubernetes.io/zone: z},",
+			fmt.Sprintf("livenessProbe: {grpc: {port: 1}, periodSeconds: %d},", period))
+		text = strings.NewReplacer("app: b", "app: a", "Service, metadata: {name: b}", "Secret, metadata: {name: b}").Replace(text)
+		return topology.File{Name: name + ".yaml", Data: []byte(text)}
+	}
+	for _, periods := range [][2]int{{5, 20}, {20, 5}} {
+		top, _ := Decode(file("a", periods[0]), file("b", periods[1]))
+		if s := top.Find("a"); s.Detect != 3*20 || len(s.Remedies) != 1 || s.Remedies[0].File != "" {
+			t.Errorf("%v: got %+v", periods, s)
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package kubernetes
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -36,6 +38,7 @@ func TestSettingsRespectData(t *testing.T) {
 		"one pod only":    {web("replicas: 2,", claim, mount) + claimed("ReadWriteOncePod"), ""},
 		"with a store":    {web("replicas: 2,", claim, mount) + store + claimed("ReadWriteOnce"), ""},
 		"pinned":          {web("", "nodeSelector: {topology.kubernetes.io/zone: a},", ""), model.Unpin},
+		"pinned node":     {web("", "nodeName: n1, nodeSelector: {topology.kubernetes.io/zone: a},", ""), ""},
 		"pinned disk":     {web("", claim+"nodeSelector: {topology.kubernetes.io/zone: a},", mount), ""},
 	} {
 		top, _ := Decode(topology.File{Name: "app.yaml", Data: []byte(c.manifests)})
@@ -50,6 +53,49 @@ func TestSettingsRespectData(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+// Each setting has the effect of the edit that its text describes.
+func TestSettingsMatchEdits(t *testing.T) {
+	const (
+		selector = "nodeSelector: {topology.kubernetes.io/zone: z},"
+		affinity = "affinity: {nodeAffinity: {" + required +
+			": {nodeSelectorTerms: [{matchExpressions: [{key: topology.kubernetes.io/zone, operator: In, values: [z]}]}]}}},"
+		spread = "topologySpreadConstraints: [{maxSkew: 1, topologyKey: topology.kubernetes.io/zone, " +
+			"whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: a}}}],"
+		volume   = "volumes: [{name: v, persistentVolumeClaim: {claimName: c}}],"
+		claim    = "--- {kind: PersistentVolumeClaim, metadata: {name: c}, spec: {accessModes: [ReadWriteOnce]}}\n"
+		postgres = "{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: {name: a}, " +
+			"spec: {instances: 2, postgresql: {synchronous: {number: %d}}}}"
+		liveness, readiness = "livenessProbe: {grpc: {port: 1}},", "readinessProbe: {grpc: {port: 1}},"
+	)
+	pods := func(spec, pod, container string) string { return manifest("Deployment", "a", spec, pod, container) }
+	effect := func(s *topology.Service) string {
+		return fmt.Sprintln(s.Instances, s.Needed, s.Spread, s.Zone, s.Zonal, s.Stateful, s.Recreated, s.Detect, s.Unready)
+	}
+	for _, c := range []struct{ manifests, text, old, new string }{
+		{pods("replicas: 1,", spread, ""), "replicas: 2", "replicas: 1", "replicas: 2"},
+		{fmt.Sprintf(postgres, 1), "instances: 3", "instances: 2", "instances: 3"},
+		{fmt.Sprintf(postgres, 2), "instances: 3", "instances: 2", "instances: 3"},
+		{pods("replicas: 1,", selector+spread, ""), "the zone from nodeSelector", selector, ""},
+		{pods("replicas: 2,", selector+spread, ""), "the zone from nodeSelector", selector, ""},
+		{pods("replicas: 2,", affinity+spread, ""), "the zone from nodeAffinity", affinity, ""},
+		{pods("", selector+affinity, ""), "the zone from nodeSelector and nodeAffinity", selector + affinity, ""},
+		{pods("", "", liveness), "a readinessProbe", liveness, liveness + readiness},
+		{pods("", "", ""), "a readinessProbe and a livenessProbe", "name: main", liveness + readiness + "name: main"},
+		{pods("strategy: {type: Recreate},", "", ""), "strategy.type: RollingUpdate", "Recreate", "RollingUpdate"},
+		{pods("replicas: 2,", volume+spread, "") + claim, "accessModes: [ReadWriteMany] on the claim c", "Once", "Many"},
+	} {
+		s, _ := serviceIn(t, c.manifests, "a")
+		edited, _ := serviceIn(t, strings.Replace(c.manifests, c.old, c.new, 1), "a")
+		settings := append(s.Remedies, s.Setting)
+		i := slices.IndexFunc(settings, func(x *topology.Setting) bool { return x != nil && x.Text == c.text })
+		if i < 0 {
+			t.Errorf("%s\nhas no setting %q", c.manifests, c.text)
+		} else if got := effect(s.With(settings[i])); got != effect(edited) || got == effect(s) {
+			t.Errorf("%s\n%q turns %sinto %swant %s", c.manifests, c.text, effect(s), got, effect(edited))
 		}
 	}
 }

@@ -75,3 +75,19 @@ func TestExcessRowsAreNotRead(t *testing.T) {
 		}
 	}
 }
+
+// A line that starts with "#" is a comment, unless some line starts with a cell such as "#" or "#N/A".
+func TestLinesWithHash(t *testing.T) {
+	for text, want := range map[string]int{
+		"n,name\n# note,x\n1,a\n":     1,
+		"n,name\n# note,x\n1,#N/A,\n": 1,
+		"#,name\n1,a\n#2,b\n":         2,
+		"n,name\n1,a\n#N/A,b\n#3,c\n": 3,
+	} {
+		rows := 0
+		problems := Read("t.csv", []byte(text), []Column{{Name: "name", Required: true}}, func(*Row) { rows++ })
+		if rows != want || problems != nil {
+			t.Errorf("%q: got %d rows and %v, want %d", text, rows, problems, want)
+		}
+	}
+}

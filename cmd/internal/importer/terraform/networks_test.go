@@ -82,3 +82,32 @@ func TestPrivateNames(t *testing.T) {
 		}
 	}
 }
+
+// A caller outside all networks finds the private names that may be in its region. Only a local domain can be omitted.
+func TestPrivateNamesByRegion(t *testing.T) {
+	stack := func(name, region string) string {
+		return strings.ReplaceAll(`resource "aws_ecs_service" "X" {;`+region+`
+			service_connect_configuration {; service { port_name = "stock" }; }; };`, "X", name)
+	}
+	stacks := stack("a", `region = "eu-a-1"`) + stack("b", `region = "eu-b-1"`) + stack("c", "")
+	for _, c := range []struct{ region, host, want string }{
+		{`region = "eu-a-1"`, "stock", "a c"},
+		{`region = "eu-b-1"`, "stock.shop.local", "b c"},
+		{"", "stock", "a b c"},
+		{"", "stock.example.com", ""},
+	} {
+		cloud, _ := importText(t, stacks+`resource "aws_lambda_function" "web" {;`+c.region+`
+			environment { variables = { BACKEND_URL = "http://`+c.host+`" } }; }`)
+		var got []string
+		for _, p := range cloud.Parts {
+			for _, call := range p.Calls {
+				if slices.Contains([]string{"a", "b", "c"}, call.To) {
+					got = append(got, call.To)
+				}
+			}
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}

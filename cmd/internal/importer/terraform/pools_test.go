@@ -27,6 +27,12 @@ func TestNodePools(t *testing.T) {
 		}
 		return text
 	}
+	const removed = "remove_default_node_pool = true; initial_node_count = 1"
+	twoPools := func(first, second string) string {
+		return gke(removed, `node_locations = ["europe-west1-b", "europe-west1-c"];`+first) + `
+			resource "google_container_node_pool" "q" {
+				cluster = google_container_cluster.c.id; node_locations = ["europe-west1-d"];` + second + "; }"
+	}
 	gkeState := func(cluster, pool string) string {
 		return stateOf(`google_container_cluster.c "location": "europe-west1", "initial_node_count": 0, ` +
 			cluster + `"node_pool": [{` + pool + `}]`)
@@ -36,7 +42,6 @@ func TestNodePools(t *testing.T) {
 			resource "azurerm_kubernetes_cluster_node_pool" "p" {
 				kubernetes_cluster_id = azurerm_kubernetes_cluster.c.id; node_count = 1;` + pool + "; }"
 	}
-	const removed = "remove_default_node_pool = true; initial_node_count = 1"
 	const fewer, mixed, singly = "fewer nodes than zones", "also has other nodes", "one at a time"
 	for _, c := range []struct {
 		files string
@@ -63,6 +68,13 @@ func TestNodePools(t *testing.T) {
 		{gke("initial_node_count = 1; node_config { spot = true };remove_default_node_pool = true", "node_count = 1"), 3, false, ""},
 
 		{gke("", ""), 3, false, ""},
+		{gke("", "autoscaling { total_min_node_count = 2 }"), 2, false, fewer},
+		{gke(removed, "node_count = 0"), 1, false, fewer},
+		{twoPools("node_count = 1", "node_count = 0"), 2, false, fewer},
+		{twoPools("node_count = 0", "autoscaling { min_node_count = 2 }"), 2, false, fewer},
+		{twoPools("node_count = 1", "node_count = 1"), 3, false, ""},
+		{twoPools("node_count = 1", "node_count = var.open"), 3, false, "`node_count` of c is 1"},
+		{twoPools("node_count = 0", ""), 3, false, ""},
 		{gke(removed, "autoscaling { min_node_count = 1 }"), 3, false, ""},
 		{gke(removed, "autoscaling { min_node_count = 0 }"), 1, false, fewer},
 		{gke(removed, "autoscaling { total_min_node_count = 1 }"), 1, false, fewer},

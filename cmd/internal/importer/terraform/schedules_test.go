@@ -57,6 +57,7 @@ func TestSchedules(t *testing.T) {
 		}
 		return text
 	}
+	desiring := func(text string) string { return strings.Replace(text, "{;", "{; desired_capacity = 5;", 1) }
 	const policy = `resource "aws_autoscaling_policy" "p" { autoscaling_group_name = aws_autoscaling_group.web.name }`
 	const subnets = `resource "aws_subnet" "s" {; count = 2; availability_zone = ["a", "b"][count.index]; };`
 	service := func(limits string) string {
@@ -89,6 +90,10 @@ func TestSchedules(t *testing.T) {
 		{group("min_size = 1; desired_capacity = 1", "min_size = 2; desired_capacity = 2"), 1, scheduled},
 		{group("min_size = 1; desired_capacity = 2"), 2, "runs 2 instances at all times"},
 		{group("min_size = 1; desired_capacity = 2") + policy, 1, scheduled},
+		{group("min_size = 1; desired_capacity = 1"), 1, "runs one instance at all times"},
+		{desiring(group()), 5, ""},
+		{desiring(group()) + policy, 3, ""},
+		{desiring(group("min_size = 4; desired_capacity = 4")), 3, ""},
 		{group("min_size = -1; desired_capacity = -1"), 3, ""},
 		{group("min_size = -1; desired_capacity = 4") + policy, 3, ""},
 		{group("desired_capacity = 4"), 3, ""},
@@ -120,12 +125,14 @@ func TestSchedules(t *testing.T) {
 
 // TestScheduleAdvice checks that the advice raises the schedule, and not the minimum that it replaces.
 func TestScheduleAdvice(t *testing.T) {
-	config := tfconfig.LoadPlan("state.json", []byte(stateOf(
-		`aws_autoscaling_group.web "name": "web", "min_size": 2, "availability_zones": ["a", "b"]`,
-		`aws_autoscaling_schedule.s "autoscaling_group_name": "web", "min_size": 1, "desired_capacity": 1, "max_size": -1`)))
-	cloud, _ := Import(config)
-	settings := Settings(config, cloud)
-	if len(settings) != 1 || settings[0].Text != "min_size = 2, desired_capacity = 2" {
-		t.Errorf("got %+v", settings)
+	for limit, more := range map[string]string{"-1": "", "null": "", "1": ", max_size = 2", "2": ""} {
+		config := tfconfig.LoadPlan("state.json", []byte(stateOf(
+			`aws_autoscaling_group.web "name": "web", "min_size": 2, "availability_zones": ["a", "b"]`,
+			`aws_autoscaling_schedule.s "autoscaling_group_name": "web", "min_size": 1, "desired_capacity": 1, "max_size": `+limit)))
+		cloud, _ := Import(config)
+		settings := Settings(config, cloud)
+		if len(settings) != 1 || settings[0].Text != "min_size = 2, desired_capacity = 2"+more {
+			t.Errorf("max_size %s: got %+v", limit, settings)
+		}
 	}
 }

@@ -8,6 +8,8 @@ func TestSoftware(t *testing.T) {
 		service, image string
 		want           Software
 	}{
+		{"o1.ingest.sentry.io", "", Software{LeftOut: Telemetry}},
+		{"notsentry.io", "", Software{}},
 		{"db", "postgres", Software{Title: "PostgreSQL", Store: true, Agreement: Primary}},
 		{"valkey-cart", "ghcr.io/valkey-io/valkey:9.0.4-alpine3.23",
 			Software{Title: "Valkey", Store: true, Agreement: Primary}},

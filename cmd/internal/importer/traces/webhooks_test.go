@@ -40,6 +40,10 @@ func TestURLs(t *testing.T) {
 		{url: "http://pay:8080/find?mail=secret@secret.com", want: shop + "pay (pay)"},
 		{url: "https://pay.example.dev/@secret/x", want: shop + "pay.example.dev (pay.example.dev)"},
 		{url: "https://secret/@pay.example.com", want: shop, notes: 1},
+		{url: "https://secret.dev/secret@pay.example.com", want: shop, notes: 1},
+		{url: "http://pay.shop.svc/users/secret@secret.com", want: shop + "pay.shop.svc (pay.shop.svc)"},
+		{url: "https://secret@secret/secret?secret@pay.example.com", want: shop, notes: 1},
+		{url: "https://secret/secret@pay.example.com?secret", want: shop, notes: 1},
 		{url: "/users/secret@secret.com", want: shop},
 	} {
 		for _, attribute := range []string{"url.full", "http.url"} {
@@ -68,6 +72,7 @@ func TestWebhooks(t *testing.T) {
 	for _, c := range []struct{ hosts, calls, ignored, questions int }{
 		{hosts: fewestWebhooks - 1, calls: fewestWebhooks - 1},
 		{hosts: fewestWebhooks, ignored: fewestWebhooks, questions: 1},
+		{hosts: mostListedHosts, ignored: mostListedHosts, questions: 1},
 		{hosts: 3 * mostListedHosts, ignored: mostListedHosts + 1, questions: 1},
 	} {
 		urls := []string{"//pay.example.com", "//pay.example.com", "//pay.example.com"}
@@ -147,6 +152,8 @@ func TestSpellingsOfHost(t *testing.T) {
 	}{
 		{nil, "pay.example.com"},
 		{[]string{"Pay.Example.com"}, "Pay.Example.com"},
+		{[]string{"Pay.Example.com", "pay.example.com."}, "Pay.Example.com"},
+		{[]string{"PAY.example.com", "Pay.example.com"}, "Pay.example.com"},
 		{[]string{"PAY.example.com", "pay.example.com.", "pay.example.com"}, "pay.example.com"},
 	} {
 		spans := []string{strings.ReplaceAll(
@@ -170,6 +177,95 @@ func TestDefaultNames(t *testing.T) {
 		top, problems := Decode(file(jaegerCalls("gate>" + name + " " + name + ">orders")))
 		if len(problems) != notes || len(top.Find(name).Calls) != 1 {
 			t.Errorf("%s: got %s and %v", name, summary(top), problems)
+		}
+	}
+}
+
+// TestRareCalls checks whether one more host counts among the receivers of webhooks, in a sample of 300 requests.
+func TestRareCalls(t *testing.T) {
+	const host = "x.example.com"
+	var hooks []string
+	for i := range fewestWebhooks {
+		hooks = append(hooks, fmt.Sprintf("//hooks%d.example.com", i))
+	}
+	requests := requestsTo("shop", "server", 299)
+	for _, c := range []struct {
+		kind, attribute string
+		calls           int
+		other           string
+		isWebhook       bool
+	}{
+		{kind: "client", attribute: "peer.service", calls: 2, isWebhook: true},
+		{kind: "client", attribute: "peer.service", calls: 3},
+		{kind: "client", attribute: "url.full", calls: 3, isWebhook: true},
+		{kind: "client", attribute: "url.full", calls: 4},
+		{kind: "producer", attribute: "peer.service", calls: 1},
+		{kind: "client", attribute: "db.system", calls: 1},
+		{kind: "client", attribute: "peer.service", calls: 2, other: resource("stock", "server 9 d0")},
+		{kind: "client", attribute: "peer.service", calls: 1, other: resource(host, "server 9 0")},
+	} {
+		peer := host
+		if c.attribute == "url.full" {
+			peer = "//" + host
+		}
+		var spans []string
+		for i := range c.calls {
+			spans = append(spans, fmt.Sprintf("%s d%d e%[2]d %s", c.kind, i, peer))
+		}
+		more := []string{requests, strings.ReplaceAll(resource("shop", spans...), "peer.service", c.attribute)}
+		if c.other != "" {
+			more = append(more, c.other)
+		}
+		top, _ := Decode(file(withURLs("url.full", hooks, more...)))
+		if isListed := len(top.Ignored) > fewestWebhooks; isListed != c.isWebhook || (len(top.Find("shop").Calls) == 0) != c.isWebhook {
+			t.Errorf("%+v: got %s, without %v", c, summary(top), top.Ignored)
+		}
+	}
+}
+
+// The hosts beyond the list are counted. A tool that is left out gets neither the list nor the question.
+func TestListOfWebhooks(t *testing.T) {
+	var hooks []string
+	for i := range mostListedHosts + 7 {
+		hooks = append(hooks, fmt.Sprintf("//hooks%d.example.com", i))
+	}
+	text := withURLs("url.full", hooks, requestsTo("shop", "server", fewestWebhooks), resource("web", "server 7 0", "client 8 7 db"))
+	if top, _ := Decode(file(text)); !strings.Contains(fmt.Sprint(top.Ignored[mostListedHosts]), " 7 more") {
+		t.Errorf("got %v", top.Ignored)
+	}
+	if top, _ := Decode(file(strings.ReplaceAll(text, `"shop"`, `"grafana"`))); top.Ignored != nil || top.Questions != nil {
+		t.Errorf("got %v and %v", top.Ignored, top.Questions)
+	}
+}
+
+func TestHasPublicDomain(t *testing.T) {
+	for host, want := range map[string]bool{
+		"example.io": true, "Example.COM.": true, "example.x": false, "cart.prod": false, "10.0.0.12": false, "cart.shop.svc": false,
+	} {
+		if hasPublicDomain(host) != want {
+			t.Errorf("%s: want %t", host, want)
+		}
+	}
+}
+
+func TestEscapedURLInTag(t *testing.T) {
+	top, _ := Decode(file(`[[{"traceId":"a","id":"1","kind":"CLIENT","localEndpoint":{"serviceName":"shop"},
+		"tags":{"http.url":"https:\/\/pay.example.com\/v1"}}]]`))
+	if top == nil || top.Find("pay.example.com") == nil {
+		t.Errorf("got %+v", top)
+	}
+}
+
+// Only a callee that its caller needs gets a share of the requests.
+func TestNoShareForOptionalCallee(t *testing.T) {
+	for callee, hasShare := range map[string]bool{"cart": true, "flagd": false} {
+		var spans []string
+		for i := range minRequests / 2 {
+			spans = append(spans, fmt.Sprintf("client c%d e%[1]d %s", i, callee))
+		}
+		top, _ := Decode(file(`{"resourceSpans":[` + requestsTo("shop", "server", minRequests) + "," + resource("shop", spans...) + `]}`))
+		if call := top.Find("shop").Calls[0]; (call.Hits > 0) != hasShare {
+			t.Errorf("got %+v", call)
 		}
 	}
 }
