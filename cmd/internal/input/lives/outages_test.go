@@ -123,3 +123,17 @@ func TestShortRowsAndMedianGap(t *testing.T) {
 		}
 	}
 }
+
+// Sightings that follow each other closely are suspect if they last less than an hour.
+func TestSightingsOfAnHour(t *testing.T) {
+	for length, isSuspect := range map[time.Duration]bool{59 * time.Minute: true, time.Hour: false} {
+		text := "first_seen,last_seen,status\n"
+		for hour := range 20 {
+			start := time.Date(2025, 1, 1, hour, 0, 0, 0, time.UTC)
+			text += start.Format(time.DateTime) + "," + start.Add(length).Format(time.DateTime) + ",failed\n"
+		}
+		if _, problems := scan(text).Read(Options{}); strings.Contains(fmt.Sprint(problems), "less than an hour") != isSuspect {
+			t.Errorf("%v: got %v", length, problems)
+		}
+	}
+}
