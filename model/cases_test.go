@@ -2,6 +2,7 @@ package model
 
 import (
 	"math"
+	"strings"
 	"testing"
 )
 
@@ -116,6 +117,83 @@ func TestSpanWithUnknownError(t *testing.T) {
 	} {
 		if !got.Simplified || got.Method == Exact || got.SpansCases() || got.Note != AmbiguousList.Note() {
 			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
+
+// TestAsPrinted checks that a value is printed without its range only if missing repair times alone make that notable.
+func TestAsPrinted(t *testing.T) {
+	only := Assumption{Why: AssumedRepair, OnlyRepairs: true}
+	for _, c := range []struct {
+		name           string
+		assumes        Assumption
+		cases          []Value
+		assumed, rests bool
+	}{
+		{"a notable effect", only, []Value{exactly(Outages, 150)}, true, true},
+		{"an unknown effect", only, nil, true, true},
+		{"little effect", only, []Value{exactly(Outages, 100.5)}, false, true},
+		{"no effect", only, []Value{exactly(Outages, 100)}, false, false},
+		{"further assumptions", Assumption{Why: AssumedRepair}, []Value{exactly(Outages, 150)}, false, true},
+		{"another assumption", Assumption{Why: AmbiguousList}, []Value{exactly(Outages, 150)}, false, false},
+	} {
+		target := Target{Assumes: c.assumes}
+		v := target.Span(exactly(Outages, 100), c.cases)
+		r := Result{Values: []Value{v}}
+		got := r.AsPrinted().Values[0]
+		if got.Assumed != c.assumed || c.assumed && !hasRange(got, 100, 100) || !c.assumed && got != v || r.Values[0] != v {
+			t.Errorf("%s: got %+v", c.name, got)
+		}
+		if v.RestsOnAssumedRepairs() != c.rests {
+			t.Errorf("%s: the note is %q", c.name, v.Note)
+		}
+		renamed, scaled := v, v
+		renamed.Measure = Pages
+		scaled.Value *= 2
+		if renamed.AsPrinted() != renamed || scaled.AsPrinted() != scaled {
+			t.Errorf("%s: a converted value is printed as the original", c.name)
+		}
+	}
+	simplified := about(Outages, 90, 110)
+	simplified.Simplified = true
+	if got := (&Target{Assumes: only}).Span(simplified, nil); got.Usual != nil {
+		t.Errorf("a simplified value is printed as %+v", got.AsPrinted())
+	}
+}
+
+func TestSpanOfEqualInfinities(t *testing.T) {
+	target := Target{Assumes: Assumption{Why: AmbiguousList}}
+	never := exactly(MTTF, math.Inf(1))
+	if got := target.Span(never, []Value{never}); got.Simplified || got.Method != Exact {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestWordsForAssumedRepairs(t *testing.T) {
+	for names, want := range map[string]string{"abcde": "a, b, c, d and e", "abcdefg": "a, b, c, d, e and 2 more"} {
+		if got := JoinAssumed(strings.Split(names, "")); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	for n, want := range map[int]string{1: "How often does it fail?", 2: "How often do they fail?"} {
+		if got := RepairHelp(n); !strings.HasPrefix(got, want) {
+			t.Errorf("%d components: got %q", n, got)
+		}
+	}
+	if ShortestRepair != 300 || LongestRepair != Week/7 {
+		t.Errorf("%d s to %d s is not %s", ShortestRepair, LongestRepair, RepairRange)
+	}
+}
+
+func TestIsAboutOutageLength(t *testing.T) {
+	for measure, want := range map[Measure]bool{MeanOutage: true, Recovered: true, Downtime: false} {
+		q := Requirement{Measure: measure}
+		if got := q.IsAboutOutageLength(); got != want {
+			t.Errorf("%s: got %t", measure, got)
+		}
+		q.Survives = &Survival{}
+		if q.IsAboutOutageLength() {
+			t.Errorf("%s: a drill is about all outages", measure)
 		}
 	}
 }

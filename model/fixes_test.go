@@ -42,3 +42,31 @@ func TestDetailsOfFixes(t *testing.T) {
 		}
 	}
 }
+
+func TestWordsOfFixes(t *testing.T) {
+	web := Event{Name: "web", Cause: ComponentCause}
+	deploys := Event{Name: "web", Cause: DeploysCause}
+	restart := Event{Name: "restart", Cause: MaintenanceCause}
+	one, two := []string{"db"}, []string{"db", "cache"}
+	for want, fix := range map[string]Improvement{
+		"spread web over a second failure domain": {Change: AddSite, Subject: web, Parts: 1},
+		"spread web over a third zone, c":         {Change: AddSite, Subject: web, Parts: 2, SiteKind: "zone", Where: "c"},
+		"spread web over one more failure domain": {Change: AddSite, Subject: web, Parts: 3},
+		"spread web over every zone":              {Change: AddSite, Subject: web, Parts: 1, Where: "zone", FillsArray: true},
+		"spread web over a second failure domain, with spares for db and cache": {
+			Change: AddSite, Subject: web, Parts: 1, Spares: two,
+		},
+		"add a spare for db in a second failure domain, and replicate the data": {
+			Change: AddSite, Parts: 1, Spares: one, Subjects: one, NeedsReplication: true,
+		},
+		"give each web its own copy (6 instead of 3)":       {Change: CopyEach, Subject: web, Parts: 3},
+		"halve the duration of restart (it renews nothing)": {Change: HalfRepair, Subject: restart, KeepsAges: true},
+		"drain connections during deploys of web":           {Change: Drain, Subject: web},
+		"halve the detection time of web":                   {Change: HalfDetect, Subject: web},
+		"halve the time to detect bad deploys of web":       {Change: HalfDetect, Subject: deploys},
+	} {
+		if got := fix.String(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

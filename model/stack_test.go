@@ -31,3 +31,25 @@ func TestSelects(t *testing.T) {
 		}
 	}
 }
+
+// TestStandbyOf has a service around a standby. It belongs to the standby only if the target of that name is one.
+func TestStandbyOf(t *testing.T) {
+	s := &System{Nodes: []Node{NewNode(Service, 1), NewNode(Standby), NewNode(Service), NewNode(Pool, 1)}}
+	for i := range s.Nodes {
+		s.Nodes[i].Name = "db"
+	}
+	for _, c := range []struct {
+		target Target
+		want   int
+	}{
+		{Target{Name: "db", Kind: StandbyTarget}, 1},
+		{Target{Name: "db", Kind: ServiceTarget}, None},
+		{Target{Name: "shop", Kind: StandbyTarget}, None},
+		{Target{Name: "db", Kind: StandbyTarget, Node: 2}, None},
+		{Target{Name: "db", Kind: StandbyTarget, Node: 3}, None},
+	} {
+		if got := s.StandbyOf(c.target); got != c.want {
+			t.Errorf("%s %s at node %d: got %d, want %d", c.target.Kind, c.target.Name, c.target.Node, got, c.want)
+		}
+	}
+}

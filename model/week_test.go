@@ -3,6 +3,7 @@ package model
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 )
 
@@ -44,6 +45,37 @@ func TestHours(t *testing.T) {
 		}
 		if h.Open(at) != open[start%168] || h.Others().Open(at) == h.Open(at) {
 			t.Errorf("%v: open at %d: %v", h, start, h.Open(at))
+		}
+	}
+}
+
+func TestHoursBegin(t *testing.T) {
+	for _, c := range []struct {
+		hours *Hours
+		want  float64
+	}{
+		{nil, 0},
+		{NewHours(Span{0, Week}), 0},
+		{NewHours(Span{10, 20}), 10},
+		{NewHours(Span{0, 20}, Span{30, 40}), 0},
+		{NewHours(Span{10, 20}, Span{30, Week}), 10},
+		{NewHours(Span{30, 40}, Span{50, Week + 20}), 30},
+	} {
+		if got := c.hours.Begin(); got != c.want {
+			t.Errorf("%v: got %g, want %g", c.hours, got, c.want)
+		}
+	}
+}
+
+func TestHoursFrom(t *testing.T) {
+	for start, want := range map[float64][]Span{
+		0:  {{10, 30}},
+		4:  {{6, 26}},
+		15: {{0, 15}, {Week - 5, Week}},
+		40: {{Week - 30, Week - 10}},
+	} {
+		if got := NewHours(Span{10, 30}).From(start).Spans; !slices.Equal(got, want) {
+			t.Errorf("from %g: got %v, want %v", start, got, want)
 		}
 	}
 }

@@ -1,10 +1,12 @@
 package derive
 
 import (
+	"slices"
 	"testing"
 
 	"nines/model"
 	"nines/model/dist"
+	"nines/model/internal/sketch"
 )
 
 func TestIsLimitedByMeanLife(t *testing.T) {
@@ -34,5 +36,16 @@ func TestIsLimitedByMeanLife(t *testing.T) {
 		if got := IsLimitedByMeanLife(sys, model.Target{}, c.measure); got != c.want {
 			t.Errorf("%s: got %t, want %t", c.name, got, c.want)
 		}
+	}
+}
+
+func TestComponentsWithoutRepairTime(t *testing.T) {
+	b := &sketch.Builder{}
+	shared := b.Static("shared", 0.1)
+	b.Parts[shared].Kind = model.CommonCause
+	b.Target("all", b.Series(b.Leaves(shared, b.Static("lb[1]", 0.1), b.Static("lb[2]", 0.1), b.Static("sure", 0),
+		b.Static("lost", 1), b.Part("db", sketch.Stop(100, 1)))...))
+	if got := ComponentsWithoutRepairTime(&b.System, b.Targets[0]); !slices.Equal(got, []string{"lb"}) {
+		t.Errorf("got %v, want only lb", got)
 	}
 }
