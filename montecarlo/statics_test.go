@@ -9,6 +9,7 @@ import (
 	"nines/model"
 	"nines/model/modeltest"
 	"nines/montecarlo/internal/simtest"
+	"nines/montecarlo/internal/stats"
 )
 
 // TestStratifiedStatics checks that parts with only an availability reach 1 % with little work, and honest intervals.
@@ -117,5 +118,65 @@ func TestFewDrawsOfStatics(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+// TestSlicesFollowTheGoal checks that the slices grow with the square of the precision, from 16 to 256, in steps of 8.
+func TestSlicesFollowTheGoal(t *testing.T) {
+	sys := simtest.Load(t, "component a { availability 99% }\nsystem s = 2 of a x 3")
+	for goal, want := range map[float64]int{0.005: 256, 0.01: 256, 0.015: 112, 0.02: 64, 0.5: 16} {
+		s, _, err := prepare(t.Context(), sys, Options{Until: goal})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := s.studies[0].slices; got != want {
+			t.Errorf("until %g: got %d slices, want %d", goal, got, want)
+		}
+	}
+}
+
+// TestSlicesCountAsDraws hides a pair among 20 other static parts. A biased quarter of the draws has each down once in 23
+// times, so 3.7 draws of the pair take 7,800 draws. Until then the interval allows for the pair.
+func TestSlicesCountAsDraws(t *testing.T) {
+	sys := simtest.Load(t, `component a[2] { availability 99.99% }  component pod[20] { availability 99.9999% }
+		service site { needs any of a, any of pod }`)
+	s, _, err := prepare(t.Context(), sys, Options{Runs: 64, Measures: []model.Measure{model.Unavailability}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := s.work(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	steady := s.studies[0]
+	for count, want := range map[int]float64{120: 1e-8, 128: 0} {
+		steady.slices = count
+		found := steady.sample(0, 0.95)
+		if got := found.Unseen[stats.DownTime] / found.Mean[stats.SimulatedTime]; math.Abs(got-want) > 1e-11 {
+			t.Errorf("64 runs of %d slices: got the allowance %g, want %g", count, got, want)
+		}
+	}
+}
+
+// TestLostZone has a standby whose first member is in a zone that is always down. It has failed over long ago, so it acts
+// like its other member alone.
+func TestLostZone(t *testing.T) {
+	b := simtest.NewBuilder()
+	zone := b.Static(model.ProbOf(0))
+	first, second := b.Part(zone), b.Part(model.None, simtest.Stop(9*hour, hour))
+	b.Sys.Parts[zone].Kind = model.Domain
+	b.Sys.Parts[second].Name = "b"
+	how := &model.Waiting{Rate: 1, Detect: simtest.Fixed(0), Switch: simtest.Fixed(0.001), Succeeds: model.ProbOf(1)}
+	sys := b.Target("s", b.Series(b.Standby(how, []int{b.Leaf(first), b.Leaf(second)})))
+	opts := Options{Runs: 16, Seed: 1, Method: Plain, Causes: []string{"s"}, Measures: []model.Measure{model.Unavailability}}
+	r := simulate(t, sys, opts).Results[0]
+	if got, _ := r.Find(model.Unavailability); math.Abs(got.Value-0.1) > 0.02 {
+		t.Errorf("got %s, want 0.1", modeltest.Text(got))
+	}
+	shares := map[string]float64{}
+	for _, cost := range r.Budget {
+		shares[cost.Name] += cost.Share
+	}
+	if math.Abs(shares["b"]-1) > 1e-3 {
+		t.Errorf("got the causes %v", shares)
 	}
 }

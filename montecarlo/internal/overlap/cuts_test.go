@@ -1,6 +1,7 @@
 package overlap
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -234,4 +235,15 @@ func TestFailuresDuringATurn(t *testing.T) {
 		o := onlyOutage(t, "component n { "+mode+" }\nservice s { runs n x 2  maintenance every 100h for fixed(6m) rolling }")
 		expect(t, mode, o.Unavailability(), want+1e-12, 0.03)
 	}
+}
+
+// TestRenewedMember has two alike parts whose lives are uniform from 0 to 100 h. A renewal at the age 40 h leaves one failure
+// in (40 - 40²/200) / 0.4 = 80 h. Its turns count as failures too.
+func TestRenewedMember(t *testing.T) {
+	outages := outagesOf(t, `component a, b { fails every uniform(0h, 100h) repair 1h }
+		maintenance m { takes a every 40h for fixed(1s) renews }
+		crew ops x 1 { repairs a, b }
+		system s = a or b`, 0)
+	most := slices.MaxFunc(outages, func(a, b Outage) int { return cmp.Compare(a.Unavailability(), b.Unavailability()) })
+	expect(t, "failures of the members", most.Rate, (1/81.+1/51.+1/40.)/hour, 1e-4)
 }

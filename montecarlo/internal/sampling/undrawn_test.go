@@ -39,3 +39,29 @@ func TestUndrawn(t *testing.T) {
 		}
 	}
 }
+
+// TestUndrawnWithBias has two static parts. A quarter of the draws is biased, and has each down with the probability 1/3.
+// So a is drawn as down with the probability 0.0841, and b with 0.0908. Together they have 0.0278.
+func TestUndrawnWithBias(t *testing.T) {
+	for _, c := range []struct {
+		needs                 string
+		draws, down, degraded float64
+	}{
+		{"needs a, b", 10, 0.011, 0},
+		{"needs a, b", 30, 0.01, 0}, // Only one of them can be missing, and b weighs more.
+		{"needs a, b", 42, 0.001, 0},
+		{"needs a, b", 50, 0, 0},
+		{"needs a  needs b hits 5%", 30, 0.001, 0},
+		{"needs a  optional b", 10, 0.001, 0.011},
+		{"needs any of (a, b)", 120, 1e-5, 0},
+		{"needs any of (a, b)", 140, 0, 0},
+	} {
+		p := planOf(t, "component a { availability 99.9% }  component b { availability 99% }  service s { "+c.needs+" }")
+		harm := p.Undrawn(0, c.draws, true, 0.95)
+		for stat, want := range map[int]float64{stats.DownTime: c.down, stats.DegradedTime: c.degraded} {
+			if got := harm[stat] / (1 + harm[stat]); math.Abs(got-want) > 1e-6*want+1e-15 {
+				t.Errorf("%+v: got %g, want %g", c, got, want)
+			}
+		}
+	}
+}

@@ -48,6 +48,7 @@ func TestWhenBranchesConditionOnAges(t *testing.T) {
 	}{
 		{text: "component n { fails every 100h repair 1h }\nsystem s = n", want: math.Inf(1)},
 		{text: wearing + "system s = n", want: meanLife / 8},
+		{text: wearing + "maintenance m { takes n every 10h for 1m renews }\nsystem s = n", want: 0},
 		{text: wearing + "standby g { n x 2  switch 1m }\nsystem s = g", want: 1 / (2 * oldHazard) / 8},
 	} {
 		x := NewSampler(planOf(t, c.text))
