@@ -69,7 +69,7 @@ func TestWhenStandardFixesApply(t *testing.T) {
 		{"service shop { runs vm in zone[1]  needs db }\ncomponent db in zone[1] { fails every 9h repair 1h }",
 			"add spares for db and shop in a second failure domain, zone[2]"},
 		{"service shop { runs vm in az  needs lb }\ncomponent lb in az { availability 99% }", ""}, // It takes a second provider.
-		{"service shop { runs vm in az  needs az }", ""}, // It would still stop.
+		{"service shop { runs vm in az  needs az }", ""},                                          // It would still stop.
 		{"service shop { needs all of vm x 2 }", "give each shop.vm its own copy (4 instead of 2)"},
 		{"service shop { runs all of vm x 3 }", "give each shop.vm its own copy (6 instead of 3)"},
 		{"service shop { runs 2 of vm x 3 }", ""},
