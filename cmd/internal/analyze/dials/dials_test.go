@@ -150,3 +150,56 @@ func TestTimesAreShortened(t *testing.T) {
 		}
 	}
 }
+
+// TestOwnersOfInheritedClause checks that a dial belongs to the services that have its clause, and not to their template.
+func TestOwnersOfInheritedClause(t *testing.T) {
+	const (
+		deploys = "deploys 1/d bad 5% detect 20m rollback 30m"
+		heirs   = "\nservice a like base\nservice b like a\nservice c like base { no deploys }\nservice d like c"
+	)
+	for source, want := range map[string]string{
+		"template base { availability 99%  " + deploys + " }" + heirs:                             "a b",
+		"template base {\n  availability 99.99999999999% repair 1h\n" + deploys + "\n}" + heirs:   "a b",
+		"service base { " + deploys + "  availability 99% }" + heirs:                              "base a b",
+		"template base { " + deploys + "  availability 99% }\nservice c like base { no deploys }": "base",
+	} {
+		all, _ := dialsIn(t, source, nil)
+		i := slices.IndexFunc(all, func(d *Dial) bool { return d.What == rollback.What })
+		if i < 0 {
+			t.Errorf("%s\nhas no dial", source)
+		} else if got := strings.Join(all[i].Owners, " "); got != want {
+			t.Errorf("%s\ngot %q, want %q", source, got, want)
+		}
+	}
+}
+
+// TestImportedReplicaGrowsBySetting has a single replica whose second one would change more than the count.
+func TestImportedReplicaGrowsBySetting(t *testing.T) {
+	const source = "component pod { fails every 30d repair 5m }\nservice a { runs pod x 1 }\n"
+	const advice = "# [advice: a] replicas: 2; ; one_more; a: runs pod x 1 -> runs pod x 2\n"
+	for comment, want := range map[string]bool{"": true, advice: false} {
+		all, _ := dialsIn(t, source+comment, nil)
+		if got := slices.ContainsFunc(all, func(d *Dial) bool { return d.Stride > 0 }); got != want {
+			t.Errorf("%q: got %v", comment, got)
+		}
+	}
+}
+
+// TestReachOfDials checks the last rung of times and shares that are far above their floors.
+func TestReachOfDials(t *testing.T) {
+	all, _ := dialsIn(t, `component pg { fails every 90d repair 4h }
+		standby db { pg x 2  detect 30m  switch 30m  succeeds 90% else 8h }
+		service api { errors 1%  answers in 500ms }
+		service shop { needs db  calls api timeout 1s }`, nil)
+	for _, c := range []struct {
+		kind Kind
+		want string
+	}{{detection, "1m"}, {switchTime, "1m"}, {manualFailover, "1h"}, {failedRequests, "0.1%"}, {latency, "100ms"}} {
+		i := slices.IndexFunc(all, func(d *Dial) bool { return d.What == c.kind.What && d.cause == c.kind.cause })
+		if i < 0 {
+			t.Errorf("there is no %s anything", c.kind.What)
+		} else if got := all[i].Rungs[len(all[i].Rungs)-1].To.Source; got != c.want {
+			t.Errorf("%s: got %s, want %s", c.kind.What, got, c.want)
+		}
+	}
+}

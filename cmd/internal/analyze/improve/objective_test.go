@@ -33,3 +33,48 @@ require shop survives main within 8m
 		}
 	}
 }
+
+// TestDrillCandidates checks which fixes may shorten a drill that loses the active member of a standby.
+func TestDrillCandidates(t *testing.T) {
+	sys, problems := dsl.Load(name, []byte(`component main, spare { fails every 100d repair 1h }
+standby db { main, spare  switch 10m }
+require db survives main within 8m`), dsl.Options{})
+	if sys == nil {
+		t.Fatal(problems)
+	}
+	q := &sys.Requirements[0]
+	lost := sys.PartEvent(q.Survives.Parts[0])
+	var failover model.Event
+	for node := range sys.Nodes {
+		if sys.Timed(node) {
+			failover = sys.FailoverEvent(node)
+		}
+	}
+	for i, c := range []struct {
+		change  model.Change
+		cause   string
+		at      model.Pos
+		affects model.Event
+		want    bool
+	}{
+		{change: model.HalfDetect, affects: lost, want: true},
+		{change: model.HalfDetect},
+		{change: model.HalfRepair, cause: model.ColdStartCause, want: true},
+		{change: model.HalfRepair, cause: model.ReducedServiceCause, want: true},
+		{change: model.HalfRepair, cause: model.RecoveryCause, affects: lost, want: true},
+		{change: model.HalfRepair, affects: lost},
+		{change: model.HalfRate, affects: lost},
+		{change: model.AllHours, affects: lost},
+		{change: model.AddRepairer, affects: lost},
+		{change: model.HalfDetect, cause: model.DeploysCause, affects: lost},
+		{change: model.HalfOften, cause: model.MaintenanceCause, affects: lost},
+		{change: model.HalfRepair, cause: model.TakeoverCause, at: failover.Pos, affects: failover, want: true},
+		{change: model.HalfRepair, cause: model.TakeoverCause, at: lost.Pos, affects: failover},
+		{change: model.HalfRepair, cause: model.TakeoverCause, at: lost.Pos, affects: lost},
+	} {
+		fix := model.Improvement{Change: c.change, Subject: model.Event{Cause: c.cause, Pos: c.at}, Affects: []model.Event{c.affects}}
+		if got := len(drillCandidates(sys, q, []model.Improvement{fix})) == 1; got != c.want {
+			t.Errorf("row %d, %s of %q: got %v", i, c.change, c.cause, got)
+		}
+	}
+}

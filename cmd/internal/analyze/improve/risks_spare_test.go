@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"nines/dsl"
+	"nines/dsl/edit"
 	"nines/model"
 )
 
@@ -26,5 +27,25 @@ func TestHadNoSpare(t *testing.T) {
 	}
 	if hadNoSpare(original, nil, model.Pos{}) {
 		t.Error("an invalid model has a group")
+	}
+}
+
+// TestAddedRisks makes edits that leave a component unused, or make a repair outlast the time between failures.
+func TestAddedRisks(t *testing.T) {
+	const source = "service s { needs a, b }\ncomponent a { fails every 9d repair 1h }\ncomponent b { availability 99% }"
+	text := edit.New(name, []byte(source), dsl.Options{})
+	rater := engines.NewRater(text.Load(nil), text)
+	withoutA := model.Pos{File: name, Line: 1, Column: 19, EndLine: 1, EndColumn: 22}
+	repair := model.Pos{File: name, Line: 2, Column: 37, EndLine: 2, EndColumn: 39}
+	setting := model.Setting{Text: "replicas: 2"}
+	for e, want := range map[model.Edit]int{
+		{At: withoutA}:                               1,
+		{At: withoutA, Setting: setting}:             0,
+		{At: repair, Text: "2h"}:                     0,
+		{At: repair, Text: "900d", Setting: setting}: 1,
+	} {
+		if got := AddedRisks(rater, []model.Edit{e}); got != want {
+			t.Errorf("%+v: got %d, want %d", e, got, want)
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/analyze/dials"
+	"nines/dsl/edit"
 	"nines/model"
 )
 
@@ -152,5 +153,24 @@ func TestNarrowSearchGoesOn(t *testing.T) {
 		if found != c.isFound || (s.causes[q] != nil) != c.isNarrow || (len(s.listed[q]) > 1) != c.listsMore {
 			t.Errorf("%s: got %q and %v, with %d causes and %d candidates", name, namesOf(p), found, len(s.causes[q]), len(s.listed[q]))
 		}
+	}
+}
+
+// TestFailoverOfAddedSpare checks that a spare takes over at once only if each failover would count as an outage.
+func TestFailoverOfAddedSpare(t *testing.T) {
+	for text, want := range map[string]string{downtimeLimit: edit.Takeover, "require top.outages <= 1/y": "", limit: ""} {
+		s := newSearch(t.Context(), optionsForModel(t, plain, rule{text: text, excess: always(2).excess}))
+		if s.fixesFor(s.Wanted[0]); s.Text.Takeover != want {
+			t.Errorf("%s: got %q, want %q", text, s.Text.Takeover, want)
+		}
+	}
+}
+
+func TestRetryIsACandidate(t *testing.T) {
+	const flaky = "service api { errors 1% }\nservice top { needs api }"
+	s := newSearch(t.Context(), optionsForModel(t, flaky, rule{text: downtimeLimit, excess: always(2).excess}))
+	fixes := s.fixesFor(s.Wanted[0])
+	if !slices.ContainsFunc(fixes, func(fix model.Improvement) bool { return fix.Change == model.Retry }) {
+		t.Errorf("got %v", fixes)
 	}
 }

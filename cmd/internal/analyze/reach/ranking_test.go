@@ -153,3 +153,81 @@ func TestSpentRankingYieldsWhatItKnows(t *testing.T) {
 	s.workLimit = 0
 	expectSteps(t, "the rated steps", s.helpful(nil, s.steps(t, "a x 4, b x 3")), "b x 3")
 }
+
+// TestMostGain has a step that saved some multiples of the limit on a smaller plan. Its gain is the logarithm of the factor
+// by which that would lower the value, or for a step that may be enough, of the room that it would leave.
+func TestMostGain(t *testing.T) {
+	opts := optionsForModel(t, plain, always(1))
+	for _, c := range []struct{ level, saved, want float64 }{
+		{level: 4, saved: 0, want: 0},
+		{level: 4, saved: 1, want: math.Log(4. / 3)},
+		{level: 4, saved: 2.3, want: math.Log(4 / 1.7)},
+		{level: 4, saved: 2.5, want: enoughGain}, // A quarter more is enough.
+		{level: 4, saved: 3.5, want: enoughGain + math.Ln2},
+		{level: 4, saved: 5, want: math.Inf(1)},
+		{level: 0.5, saved: 0, want: 0},
+	} {
+		s := start(t, withRules(opts, always(c.level)))
+		q, steps := s.Wanted[0], s.steps(t, "a x 3")
+		s.savings[q] = []*saving{
+			{base: s.steps(t, "b x 3"), steps: steps, amount: c.saved},
+			{steps: steps, amount: 2},                                    // on a smaller part of the plan
+			{base: s.steps(t, "a repair 4h"), steps: steps, amount: 0.1}, // on no part of it
+		}
+		got := s.rank(s.steps(t, "b x 3, c x 3"), q).mostGain(steps[0])
+		if got != c.want && (math.IsInf(c.want, 1) || !isClose(got, c.want)) {
+			t.Errorf("%+v: got %g", c, got)
+		}
+	}
+}
+
+// TestTry tries the first step of a group, on a plan whose value is 100 + 8 + 20 times the limit.
+func TestTry(t *testing.T) {
+	opts := optionsForModel(t, plain, rule{text: limit, excess: func(d design) float64 { return 200/d.a + d.repairA + 10*d.b }})
+	for _, c := range []struct {
+		group, bounded string
+		saved          float64
+	}{
+		{group: "a x 4", bounded: "a x 4", saved: 50},
+		{group: "a x 4, a repair 4h", bounded: "a repair 4h, a x 4", saved: 54},
+		{group: "a x 3, a x 4", bounded: "a x 3, a x 4", saved: 50},
+		{group: "a x 4, a x 3", bounded: "a x 3, a x 4", saved: 50},
+		{group: "a repair 4h, a repair 2h", bounded: "a repair 4h", saved: 4},
+		{group: "b x 3", bounded: "b x 3"},
+		{group: "b x 3, c x 3", bounded: "b x 3, c x 3", saved: 128 * (1 - 128./138)}, // Harm may hide as large a gain.
+	} {
+		s := start(t, opts)
+		group, r := s.steps(t, c.group), s.rank(nil, s.Wanted[0])
+		r.try(group[0], group)
+		found := r.bounds[group[0]]
+		expectSteps(t, c.group, found.steps, c.bounded)
+		if !isClose(found.amount, c.saved) || r.isRated(group[0]) != (len(found.steps) == 1) {
+			t.Errorf("%s: saves %g, want %g; rated: %v", c.group, found.amount, c.saved, r.isRated(group[0]))
+		}
+	}
+}
+
+// TestGroupIsHalved has five steps that have just been tried together.
+func TestGroupIsHalved(t *testing.T) {
+	const first, second = "a repair 4h, b repair 4h, c repair 4h", "a every 1y, b every 1y"
+	s := start(t, optionsForModel(t, plain, always(2)))
+	steps, r := s.steps(t, first+", "+second), s.rank(nil, s.Wanted[0])
+	r.try(steps[0], steps)
+	for i, want := range []string{first, first, first, second, second} {
+		if got := namesOf(r.groupOf(steps[i], steps)); got != want {
+			t.Errorf("%s: got %q, want %q", nameOf(steps[i]), got, want)
+		}
+	}
+}
+
+// TestOrderOfPurchases has a replica of a that gains twice as much as one of b, at ten times the price.
+func TestOrderOfPurchases(t *testing.T) {
+	s := start(t, optionsForModel(t, withPrices, rule{text: limit, excess: func(d design) float64 { return 1000 / d.a / d.a / d.b }}))
+	steps := s.steps(t, "a x 3, b x 3")
+	if got := s.rank(nil, s.Wanted[0]).worth(steps[0], 1); !math.IsInf(got, 1) {
+		t.Errorf("a purchase that has not been tried is worth at most %g", got)
+	}
+	if got := namesOf(s.helpful(nil, steps)); got != "b x 3, a x 3" {
+		t.Errorf("got %q", got)
+	}
+}

@@ -61,3 +61,19 @@ func TestGroupedJoinsAlikeSteps(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestIsWithin(t *testing.T) {
+	s := start(t, optionsForModel(t, plain))
+	for pair, want := range map[string]bool{
+		"a x 3, a x 3":             true,
+		"a x 3, a x 4":             true,
+		"a x 4, a x 3":             false,
+		"a x 3, b x 4":             false,
+		"a repair 4h, a repair 4h": true,
+		"a repair 4h, a repair 2h": false,
+	} {
+		if steps := s.steps(t, pair); steps[0].isWithin(steps[1]) != want {
+			t.Errorf("%s: want %v", pair, want)
+		}
+	}
+}

@@ -186,3 +186,9 @@ func TestPartnerBreaksNothing(t *testing.T) {
 	s.offer(t, "a repair 1h, b repair 1h")
 	expectSteps(t, "the plan", s.shareEffort(s.steps(t, "a repair 2h")), "a repair 2h")
 }
+
+func TestPassingPlanGetsNoPartner(t *testing.T) {
+	s := start(t, optionsForModel(t, plain, repairWithin(4)))
+	s.goals = s.Wanted
+	expectSteps(t, "the plan", s.withPartner(s.steps(t, "a repair 4h")), "")
+}

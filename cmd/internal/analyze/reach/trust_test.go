@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/analyze/answer"
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
@@ -243,6 +244,88 @@ func TestWhichEstimatesAreTrusted(t *testing.T) {
 		s.isWary = c.isWary
 		if s.decideOnTrust(c.task, s.Rater.System, s.Wanted[0]); *checks != c.checks || s.isWary != c.isWary {
 			t.Errorf("%s: got %d cross-checks, want %d; wary: %v", name, *checks, c.checks, s.isWary)
+		}
+	}
+}
+
+func TestWhichHistoriesAreShort(t *testing.T) {
+	opts := optionsForModel(t, plain, always(2))
+	for _, c := range []struct {
+		task                            answer.Task
+		isHasty, isRough, isProvisional bool
+	}{
+		{task: answer.Trial, isHasty: true, isRough: true, isProvisional: true},
+		{task: answer.Comparison, isHasty: true, isRough: true},
+		{task: answer.Confirmation, isHasty: true},
+		{task: checked, isHasty: true},
+		{task: answer.Trial},
+	} {
+		var got answer.DecideOptions
+		s := start(t, opts)
+		s.isHasty = c.isHasty
+		s.invented = func(_ *model.System, _ *model.Requirement, how answer.DecideOptions) model.Verdict {
+			got = how
+			return model.Verdict{}
+		}
+		s.decide(c.task, s.Rater.System, s.Wanted[0], false /* unchecked */)
+		if got.RoughValues != c.isRough || got.Provisional != c.isProvisional {
+			t.Errorf("%+v: got %+v", c, got)
+		}
+	}
+}
+
+// TestEachKindOfTrustEndsAlone has a missed requirement that passes on trust. Estimates are checked as soon as a requirement
+// seems met, and short histories only later.
+func TestEachKindOfTrustEndsAlone(t *testing.T) {
+	r := rule{text: downtimeLimit, excess: always(2).excess}
+	opts := optionsForModel(t, plain, r)
+	for _, isSimulated := range []bool{false, true} {
+		if withEstimates(&opts, r, 4); isSimulated {
+			withHistories(&opts, r, 4)
+		}
+		s := start(t, opts)
+		s.offer(t, "a x 3")
+		q := s.Wanted[0]
+		if _, found := s.meet(nil, q, nil); found != isSimulated || s.hurried[q] != isSimulated {
+			t.Errorf("simulated: %v: met: %v, hurried: %v", isSimulated, found, s.hurried[q])
+		}
+		if s.isAtLimit(nil, q) != isSimulated || s.isMisled(nil, q) != isSimulated || s.isHasty == isSimulated || s.isWary == isSimulated {
+			t.Errorf("simulated: %v: hasty: %v, wary: %v", isSimulated, s.isHasty, s.isWary)
+		}
+	}
+}
+
+func TestWasTooHasty(t *testing.T) {
+	const pass, open, fail = model.Pass, model.Undecided, model.Fail
+	opts := optionsForModel(t, plain, always(2))
+	q := opts.Wanted[0]
+	for name, c := range map[string]struct {
+		before, after                                    model.Status
+		value                                            float64
+		isGoal, isUnhurried, isUnconfirmed, isLate, want bool
+	}{
+		"a confirmed goal":    {before: fail, after: pass, value: 0.9, isGoal: true},
+		"a refuted goal":      {before: fail, after: fail, value: 2, isGoal: true, want: true},
+		"not by haste":        {before: fail, after: fail, value: 2, isGoal: true, isUnhurried: true},
+		"after an interrupt":  {before: fail, after: fail, value: 2, isGoal: true, isUnconfirmed: true},
+		"without time":        {before: fail, after: fail, value: 2, isGoal: true, isLate: true},
+		"a broken guard":      {before: pass, after: fail, value: 2, want: true},
+		"a narrow miss":       {before: fail, after: fail, value: 1.1, want: true},
+		"a wide miss":         {before: fail, after: fail, value: 1.11},
+		"undecided as before": {before: open, after: open, value: 1},
+	} {
+		s := start(t, opts)
+		s.hurried[q], s.isLate = !c.isUnhurried, c.isLate
+		if c.isGoal {
+			s.goals = s.Wanted
+		}
+		found := &judge.WholePlan{
+			Before:        []model.Verdict{{Requirement: q, Status: c.before}},
+			After:         []model.Verdict{verdictAt(q, c.after, c.value)},
+			IsUnconfirmed: c.isUnconfirmed,
+		}
+		if got := s.wasTooHasty(found); got != c.want {
+			t.Errorf("%s: got %v", name, got)
 		}
 	}
 }
