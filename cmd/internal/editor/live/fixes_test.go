@@ -3,6 +3,7 @@ package live
 import (
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/model"
 )
 
@@ -23,6 +24,24 @@ func TestElsewhere(t *testing.T) {
 	} {
 		if got := elsewhere("shop.nines", c.subject, c.edits); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+// A fix for another loss than the downtime names the value after it, in place of a saving.
+func TestFixAboutAnotherLoss(t *testing.T) {
+	mttf := judge.Focus{Measure: model.MTTF}
+	for _, c := range []struct {
+		focus         judge.Focus
+		saves, effect string
+	}{
+		{saves: "1 h"},
+		{focus: mttf, effect: "takes the MTTF to 2 y"},
+	} {
+		after := &model.Value{Measure: model.MTTF, Method: model.Exact, Value: 2 * model.Year}
+		got := Fix{Saves: "1 h"}.about(c.focus, model.Improvement{Value: after})
+		if got.Saves != c.saves || got.Effect != c.effect || got.IsSimulated {
+			t.Errorf("%+v: got %+v", c, got)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/summary"
 	"nines/dsl"
 	"nines/model"
 )
@@ -91,5 +92,13 @@ func TestStepsHaveGroups(t *testing.T) {
 		if steps := PlanOf(t.Context(), r).Steps; len(steps) == 0 || steps[0].Group != want {
 			t.Errorf("got %+v, want the group %q", steps, want)
 		}
+	}
+}
+
+func TestNoPlanBeyondFiveNines(t *testing.T) {
+	r := request("service s { availability 99.9995% }")
+	r.Service = "s"
+	if p := PlanOf(t.Context(), r); p.Outcome != "No requirement is missed. "+summary.NoHigherTarget || len(p.Steps) > 0 {
+		t.Errorf("got %+v", p)
 	}
 }
