@@ -1,8 +1,10 @@
 package chart
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -147,5 +149,154 @@ func TestMonthNamesHaveRoom(t *testing.T) {
 		if font.Width(monthName(i)) >= g.nameWidth(font) {
 			t.Errorf("%s reaches into its days", monthName(i))
 		}
+	}
+}
+
+// frameTop is where the data of a chart without a title or a legend begins.
+const frameTop = Margin + gap + 4
+
+// textsWith returns the texts that contain part, from top to bottom.
+func textsWith(texts []inlineText, part string) []inlineText {
+	texts = slices.DeleteFunc(slices.Clone(texts), func(w inlineText) bool { return !strings.Contains(w.Text, part) })
+	slices.SortStableFunc(texts, func(a, b inlineText) int { return cmp.Compare(a.Y, b.Y) })
+	return texts
+}
+
+func TestLinesOfLabelsFollowEachOther(t *testing.T) {
+	charts := wordyCharts("first" + strings.Repeat(" qqqq", 28))
+	for place, pitch := range map[string]float64{
+		"legend": labelSize * leading, "flag": flagHeight, "histogram": textSize * leading, "limit": headingHeight, "miss": labelSize * leading,
+	} {
+		width, height := charts[place].Narrow()
+		lines := textsWith(inlineTexts(t, charts[place], width, height), "qqqq")
+		if len(lines) < 3 || !strings.HasPrefix(lines[0].Text, "first") {
+			t.Fatalf("%s: got %+v", place, lines)
+		}
+		for i, w := range lines {
+			if !isNear(w.Y, lines[0].Y+float64(i)*pitch) {
+				t.Errorf("%s: got %+v, want lines that are %v apart", place, lines, pitch)
+			}
+		}
+	}
+}
+
+func TestWrappedNoteLowersHistogram(t *testing.T) {
+	top := func(note string) (y float64, lines int) {
+		g := &Distribution{X: Axis{Of: Time}, Above: []Point{{X: 0, Y: 1}, {X: 10}}, Bins: []Bin{{To: 10, Share: 1}}, BinNote: note}
+		texts := inlineTexts(t, g, 400, 600)
+		return textsWith(texts, "100 %")[1].Y, len(textsWith(texts, "qqqq"))
+	}
+	short, _ := top("qqqq")
+	if long, lines := top(strings.Repeat("qqqq ", 28)); lines < 3 || !isNear(long-short, float64(lines-1)*textSize*leading) {
+		t.Errorf("a note of %d lines moves the top of the histogram from %v to %v", lines, short, long)
+	}
+}
+
+func TestLegendKeysFollowEachOther(t *testing.T) {
+	g := &Stacks{Series: []Series{{Name: "key a"}, {Name: "key b"}}, Bars: []Stack{{Total: 2, Segments: []Segment{{Amount: 1}, {Amount: 1}}}}}
+	const symbol = keySquareSide + keyNameGap
+	keys := textsWith(inlineTexts(t, g, 800, 400), "key")
+	if !isNear(keys[0].X, Margin+symbol) || !isNear(keys[1].X, keys[0].X+keys[0].Length+2*gap+symbol) {
+		t.Errorf("got %+v", keys)
+	}
+}
+
+func TestPlacesOfRowNames(t *testing.T) {
+	drawnAt := func(width vg.Length, words int, rows ...Row) (name []inlineText, value inlineText) {
+		rows[0].Name = strings.Repeat(" qqqq", words)[1:]
+		texts := inlineTexts(t, &Table{Rows: rows}, width, 300)
+		if name = textsWith(texts, "qqqq"); len(name) < 2 {
+			t.Fatalf("the name is not wrapped: %+v", name)
+		}
+		return name, textsWith(texts, "value")[0]
+	}
+	row := Row{Bars: []Bar{{To: 1, Text: "value"}}}
+	middle := func(w inlineText) float64 { return w.Y - halfCapHeight*w.Size }
+
+	name, value := drawnAt(800, 16, row)
+	if !isNear((middle(name[0])+middle(name[len(name)-1]))/2, middle(value)) || math.Abs(name[0].X-Margin) > 1.5 {
+		t.Errorf("%+v is not at the margin and level with %+v", name, value)
+	}
+
+	name, value = drawnAt(360, 20, row)
+	if name[0].Y-name[0].Size < frameTop-0.1 || name[len(name)-1].Y > value.Y-value.Size {
+		t.Errorf("%+v is not between the frame and %+v", name, value)
+	}
+
+	name, value = drawnAt(360, 20, Row{Heading: true}, row)
+	if name[0].Y-name[0].Size < frameTop-0.1 || name[len(name)-1].Y > value.Y-value.Size {
+		t.Errorf("the heading %+v is not between the frame and %+v", name, value)
+	}
+}
+
+func TestRoomyNames(t *testing.T) {
+	font := Font{Size: labelSize}
+	for name, want := range map[string]bool{"mm": true, "mm mm": true, "mm mm mm": false, "mmmm": false} {
+		for _, wasRoomy := range []bool{true, false} {
+			l := tableLayout{isRoomy: wasRoomy}
+			if l.wrap(font, name, font.Width("mm"), 2); l.isRoomy != (want && wasRoomy) {
+				t.Errorf("%q: roomy was %v, and is %v", name, wasRoomy, l.isRoomy)
+			}
+		}
+	}
+}
+
+func TestAdjacentBarsShareNameOfLimit(t *testing.T) {
+	a, b := Mark{Name: "a", At: 1}, Mark{Name: "b", At: 2}
+	g, plain := &Stacks{}, &Stacks{}
+	var names []string
+	for _, limit := range []Mark{a, a, b, {}, a} {
+		g.Bars = append(g.Bars, Stack{Total: 2, Limit: limit})
+		plain.Bars = append(plain.Bars, Stack{Total: 2})
+	}
+	for i := range g.Bars {
+		names = append(names, g.limitLines(i, 100)...)
+	}
+	if added := g.height(800, 20) - plain.height(800, 20); !slices.Equal(names, []string{"a", "b", "a"}) || !isNear(added, 3*headingHeight) {
+		t.Errorf("got the names %q, which take %v", names, added)
+	}
+}
+
+func TestRowsOfYear(t *testing.T) {
+	const line, width = labelSize * leading, 760
+	font := Font{Size: labelSize}
+	for miss, linesBelow := range map[string]int{"qqqq": 0, strings.Repeat("qqqq ", 35): 2} {
+		g := &Year{Months: slices.Repeat([]Month{{Days: make([]Severity, 30)}}, 12)}
+		for _, i := range []int{0, 1} {
+			g.Months[i].Miss, g.Months[i].Amount = miss, ", 1 h"
+		}
+		below := vg.Length(linesBelow) * line
+		fixed := g.FrameHeight(width, nil) + 2*below
+		if _, height := g.Size(); !isNear(height, fixed+12*monthHeight) || !g.Fits(width, fixed+12*line+1) || g.Fits(width, fixed+12*line-1) {
+			t.Errorf("%d lines below: got the height %v, want %v and the months", linesBelow, height, fixed)
+		}
+
+		texts := inlineTexts(t, g, width, fixed+12*monthHeight)
+		for i, w := range textsWith(texts, "Month") {
+			if want := frameTop + (float64(i)+0.5)*monthHeight + float64(min(i, 2))*float64(below) + halfCapHeight*labelSize; !isNear(w.Y, want) {
+				t.Errorf("%d lines below: %s is at %v, want %v", linesBelow, w.Text, w.Y, want)
+			}
+		}
+		got := textsWith(texts, "qqqq")[0]
+		x, y := width-Margin-1-float64(font.Width(miss)+font.Width(", 1 h")), frameTop+monthHeight/2+halfCapHeight*labelSize
+		if linesBelow > 0 {
+			x, y = Margin+float64(font.Width("Month 12"))+gap, frameTop+monthHeight+0.9*labelSize
+		}
+		if !isNear(got.X, x) || !isNear(got.Y, y) {
+			t.Errorf("%d lines below: got %+v, want it at %v, %v", linesBelow, got, x, y)
+		}
+
+		// A low picture has one line for each miss.
+		if low := textsWith(inlineTexts(t, g, width, fixed+12*line-1), "qqqq"); len(low) != 2 || low[0].Length > maxMissShare*width {
+			t.Errorf("%d lines below: a low picture has %+v", linesBelow, low)
+		}
+	}
+}
+
+func TestWidthOfMisses(t *testing.T) {
+	font := Font{Size: labelSize}
+	g := &Year{Months: []Month{{Miss: "mmm", Amount: "m"}, {Miss: "m"}, {}}}
+	if got, want := g.missWidth(font), gap+font.Width("mmm")+font.Width("m")+1; !isNear(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -217,6 +218,15 @@ func TestNearest(t *testing.T) {
 			if cost(y) < best-1e-12 {
 				t.Fatalf("seed %d: %v is nearer than %v", seed, y, x)
 			}
+		}
+	}
+}
+
+func TestExtentOfWrappedName(t *testing.T) {
+	for letters, width := range map[int]float64{20: 20*NameSize/2 + 2*PadX, 100: MaxWidth} {
+		n := Node{Heading: []string{strings.Repeat("m", letters), "m"}}
+		if got := n.extent(measure); got.width != width || math.Abs(got.height-(2*PadY+2*NameSize*NameLead)) > 1e-9 {
+			t.Errorf("%d letters: got %+v", letters, got)
 		}
 	}
 }

@@ -72,3 +72,21 @@ func TestAsInAlert(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestSplitCopiesNote(t *testing.T) {
+	for _, c := range []struct {
+		db, first, second float64
+		want              string
+	}{{0.4, 0.35, 0.25, "60 %"}, {0.6, 0.25, 0.15, ""}, {0.08, 0.07, 0.02, ""}} {
+		x := model.Explanation{}
+		var rows []summary.CauseRow
+		for i, share := range []float64{c.db, c.first, c.second} {
+			cost := model.Cost{Name: []string{"db", "web[1]", "web[2]"}[i], Cause: model.ComponentCause, Share: share}
+			x.Budget = append(x.Budget, cost)
+			rows = append(rows, summary.CauseRow{Causes: []judge.Cause{judge.Subtotal([]model.Cost{cost})}})
+		}
+		if got := splitCopiesNote(&x, rows, summary.NamesIn()); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}

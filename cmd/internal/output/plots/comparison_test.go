@@ -7,6 +7,7 @@ import (
 
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/chart"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -123,6 +124,92 @@ func TestLegendOfRequestCauses(t *testing.T) {
 		got := Causes(Design{System: &model.System{}, Explanation: &x}).Tones[chart.Secondary]
 		if got == "" || strings.Contains(got, "only with other failures") != needsOthers {
 			t.Errorf("%s: got the legend %q", cause, got)
+		}
+	}
+}
+
+func TestTargetReplacesRequirements(t *testing.T) {
+	sys := loaded(t, "component db { availability 99% }\nservice shop { needs db }\nrequire shop.availability >= 99.9%")
+	for hasTarget, want := range map[bool]string{false: "99.9 % SLO", true: "99.9 % target"} {
+		d := designWith("a", "a", "shop")
+		d.System, d.HasTarget = sys, hasTarget
+		if got := d.outcomes()[0].slo.name(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestStatusOfWindowSLO(t *testing.T) {
+	for requirement, want := range map[string]model.Status{"downtime <= 1h/mo with 95%": model.Fail, "outages <= 1/y": ""} {
+		sys := loaded(t, "component db { fails every 30d repair 1h }\nservice shop { needs db }\nrequire shop."+requirement)
+		story := summary.Story{System: sys, Verdicts: []model.Verdict{{Requirement: &sys.Requirements[0], Status: model.Fail}}}
+		if got := sloStatus(story, "shop"); got != want {
+			t.Errorf("%s: got %q, want %q", requirement, got, want)
+		}
+	}
+}
+
+func TestChangeWithAssumedRepairs(t *testing.T) {
+	assumed := func(hours float64) model.Value {
+		usual := exactTime(hours * 3600)
+		v := usual
+		v.Method, v.Bounded, v.Low, v.High, v.Usual = model.Approximate, true, 600, 36000, &usual
+		return v
+	}
+	for _, c := range []struct {
+		second model.Value
+		want   string
+	}{{assumed(2), "ranges overlap"}, {assumed(1), "no change beyond the error"}, {exactTime(100 * 3600), "more"}} {
+		s := section{label: "shop", outcomes: []outcome{{design: "a", downtime: assumed(1)}, {design: "b", downtime: c.second}}}
+		if got := s.changeText(s.outcomes[1]); !strings.HasSuffix(got, c.want) {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+		if got := s.tieFinding(); c.want != "more" && (got == summary.RangesOverlap) != (c.want == "ranges overlap") {
+			t.Errorf("%s: got the finding %q", c.want, got)
+		}
+	}
+}
+
+func TestOtherTitles(t *testing.T) {
+	titled := func(title string) Design {
+		sys := loaded(t, `component db "`+title+`" { availability 99% }  service shop { needs db }`)
+		return Design{System: sys, Results: []model.Result{{Budget: []model.Cost{{Name: "db", Cause: model.ComponentCause}}}}}
+	}
+	for title, want := range map[string]bool{"Postgres": false, "MySQL": true} {
+		if got := haveOtherTitles([]Design{titled("Postgres"), titled(title)}); got != want {
+			t.Errorf("Postgres and %s: got %v", title, got)
+		}
+	}
+}
+
+func TestComparisonNamesChangedVerdicts(t *testing.T) {
+	for _, hasTarget := range []bool{false, true} {
+		list := []Design{
+			withVerdict(designWith("a", "a", "shop", "db"), 1, model.Pass),
+			withVerdict(designWith("a", "b", "shop", "db"), 1, model.Fail),
+		}
+		list[0].HasTarget, list[1].HasTarget = hasTarget, hasTarget
+		for i, bar := range Comparison(list, []string{"shop", "db"}).Bars {
+			names := slices.ContainsFunc(bar.Heading, func(p chart.Phrase) bool { return strings.Contains(p.Text, "limit") })
+			if names != (i == 1 && !hasTarget) {
+				t.Errorf("with a target: %v: bar %d has the heading %v", hasTarget, i, bar.Heading)
+			}
+		}
+	}
+}
+
+func TestLabelsOfComparedFailures(t *testing.T) {
+	outages, mission := outagesOfShop(), outagesOfShop()
+	mission.Focused = nil
+	mission.Explanation.At, mission.Explanation.Down = model.Year, 0.2
+	mttf := outagesOfShop()
+	mttf.Focused.Focus.Measure = model.MTTF
+	mttf.Focused.Values[0] = model.Value{Measure: model.MTTF, Method: model.Exact, Value: model.Year / 4}
+	for want, d := range map[string]Design{"3.00": outages, probabilityText(0.15): mission, "75.0 %": mttf} {
+		other := d
+		other.Name = "b"
+		if got := FailureComparison([]Design{d, other}).Bars[0].Segments[0].Text; !strings.HasSuffix(got, want) {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

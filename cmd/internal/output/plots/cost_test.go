@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/summary"
 	"nines/model"
 )
@@ -29,5 +30,20 @@ func TestCostsAddUp(t *testing.T) {
 		if amounts[0]+amounts[1] != amounts[2] {
 			t.Errorf("%q does not add up", texts)
 		}
+	}
+}
+
+func TestCostLimitCountsMetDesigns(t *testing.T) {
+	var list []Design
+	var limits []limit
+	for _, status := range []model.Status{model.Pass, judge.AtRisk, model.Fail, model.Undecided} {
+		d := withVerdict(designWith("a", "a", "shop"), 0, status)
+		q := d.Story.Verdicts[0].Requirement
+		q.Measure, q.Bound.P = model.RunningCost, 100
+		list = append(list, d)
+		limits = append(limits, limit{bound: model.Value{Measure: q.Measure, Method: model.Exact, Value: 100}})
+	}
+	if got := costLimitName(limits, list); !strings.HasSuffix(got, ": met by 2 of 4") {
+		t.Errorf("got %q", got)
 	}
 }

@@ -216,3 +216,30 @@ func checkShares(t *testing.T, g *graph.Graph, tolerance float64) {
 		t.Errorf("%g of the downtime is accounted for: %s", sum, g.Note)
 	}
 }
+
+func TestImpactsOnTopServices(t *testing.T) {
+	a := analyzerOf(t, repairedShop+"service site { needs shop }\nservice mail { needs db }\nsystem all = db")
+	verdicts, err := impactsOn(t.Context(), a, []string{"site"}, true /* withOthers */, []int{0})
+	var names []string
+	for _, v := range verdicts {
+		names = append(names, a.System.Targets[v.Requirement.Target].Name)
+	}
+	if !slices.Equal(names, []string{"site", "mail"}) {
+		t.Errorf("got %q and %v, want site and mail", names, err)
+	}
+}
+
+func TestOnlyUnsureFailoverIsCondition(t *testing.T) {
+	a := analyzerOf(t, `component pg { fails every 30d repair 1h }
+standby sure { pg x 2 switch 1m }  standby unsure { pg x 2 switch 1m succeeds 90% }
+service shop { needs sure }  service mail { needs unsure }`)
+	for service, standby := range map[string]string{"shop": "sure", "mail": "unsure"} {
+		v, err := a.ImpactWithFailover(t.Context(), service, namedParts(a.System, []string{standby + ".pg[1]"}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, after := consequence(a.System, v, graph.Blame{}); strings.HasSuffix(after, "if the failover works") != (standby == "unsure") {
+			t.Errorf("%s: got %q", standby, after)
+		}
+	}
+}

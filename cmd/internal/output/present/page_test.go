@@ -9,7 +9,10 @@ import (
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/output/report/explained"
 	"nines/cmd/internal/output/report/webpage"
+	"nines/model"
 	"nines/model/modeltest"
 )
 
@@ -69,4 +72,65 @@ func pageOf(t *testing.T, ctx context.Context, text string, workers int) *webpag
 		t.Fatal(err)
 	}
 	return page
+}
+
+func TestPageForTarget(t *testing.T) {
+	page, err := Page(t.Context(), analyzerOf(t, repairedShop), PageOptions{Allowed: 0.0009})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if page.Target[0].Status != model.Fail || !page.Improved.HasTarget || page.Improved.Whole.Changes == nil {
+		t.Errorf("got %+v and %+v, want a miss and a plan", page.Target, page.Improved)
+	}
+}
+
+func TestDeclaredAvailabilities(t *testing.T) {
+	b := &pageBuilder{page: &webpage.Page{Answer: &report.Report{}}, Analyzer: analyzerOf(t, repairedShop+
+		"component pump { fails every weibull(shape 2, mean 999h) repair 1h  maintenance every 1w for 1m renews }\nservice plant { needs pump }")}
+	b.addDeclarations()
+	for _, d := range b.page.Declared {
+		if want := map[string]string{"db": "99.900 %"}[d.Name]; d.Alone != want {
+			t.Errorf("%s alone: got %q, want %q", d.Name, d.Alone, want)
+		}
+	}
+}
+
+func TestInterestRanks(t *testing.T) {
+	b := &pageBuilder{page: &webpage.Page{}, Analyzer: analyzerOf(t, repairedShop+
+		"store logs { db x 3 read 1 write 2 }\nservice site { needs shop, logs }")}
+	got := b.interestRanks()
+	for name, want := range map[string]int{"site": otherService, "shop": dependencyService, "logs": otherService, "logs.read": dependencyService} {
+		if got[name] != want {
+			t.Errorf("%s has the rank %d, want %d", name, got[name], want)
+		}
+	}
+}
+
+func TestPageEndsDown(t *testing.T) {
+	for _, c := range []struct {
+		at              float64
+		faultTree, want bool
+	}{{0, false, false}, {model.Year, false, true}, {0, true, true}} {
+		b := &pageBuilder{Analyzer: analyzerOf(t, repairedShop)}
+		b.FaultTree = c.faultTree
+		b.page = &webpage.Page{Explained: &explained.Explained{Explanations: []model.Explanation{{At: c.at}}}}
+		if b.endsDown() != c.want {
+			t.Errorf("want %+v", c)
+		}
+	}
+}
+
+func TestOverviewNeedsLongRun(t *testing.T) {
+	for text, want := range map[string]int{repairedShop: 1, doomedShop: 0} {
+		b := &pageBuilder{Analyzer: analyzerOf(t, text+"service mail { needs db }"), page: &webpage.Page{}}
+		x := model.Explanation{}
+		if text == doomedShop {
+			x.At = model.Year
+		}
+		b.page.Explained = &explained.Explained{Explanations: []model.Explanation{x}}
+		b.page.Answer = &report.Report{Results: make([]report.Result, 2)}
+		if err := b.addOverview(t.Context()); err != nil || len(b.page.Overview) != want {
+			t.Errorf("got %d charts and %v, want %d", len(b.page.Overview), err, want)
+		}
+	}
 }

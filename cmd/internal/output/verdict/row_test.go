@@ -61,3 +61,12 @@ func TestIntervalKeepsItsSide(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestTallyCountsLinesWithErrors(t *testing.T) {
+	at := func(code string, line int) model.Diagnostic {
+		return model.Diagnostic{Severity: model.Warning, Code: code, Pos: model.Pos{Line: line}}
+	}
+	if got := NewTally([]model.Diagnostic{at("E101", 1), at("E102", 1), at("E101", 2), at("W103", 3)}).Skipped; got != 2 {
+		t.Errorf("got %d skipped requirements, want 2", got)
+	}
+}

@@ -92,3 +92,14 @@ func TestMetOnAverage(t *testing.T) {
 		t.Errorf("got %q, and %q without the windows", got, value)
 	}
 }
+
+func TestHeaderAdmitsApproximateAdvice(t *testing.T) {
+	for _, isApproximate := range []bool{false, true} {
+		c := judged(false)[0]
+		c.SetVerdicts(reporttest.Verdicts()[:1])
+		c.Requirements[0].Approximate = isApproximate
+		if words, _ := c.headerParts(); strings.Contains(words[len(words)-1], "unless marked") != isApproximate {
+			t.Errorf("approximate: %v: got %q", isApproximate, words)
+		}
+	}
+}

@@ -108,3 +108,16 @@ func TestCostInHeadline(t *testing.T) {
 		}
 	}
 }
+
+func TestHeadingsOfSteps(t *testing.T) {
+	var changes []judge.PlannedChange
+	var plain [][]string
+	for i, kind := range []model.Change{model.OneMore, model.HalfRepair, model.HalfDetect, model.OneMore} {
+		changes = append(changes, judge.PlannedChange{Step: model.Step{Improvement: model.Improvement{Change: kind}}})
+		plain = append(plain, []string{fmt.Sprint(i)})
+	}
+	got := slices.Concat(unreached().withHeadings(plain, changes)...)
+	if want := []string{"  0", "  if you find a way:", "    1", "    2", "    3"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

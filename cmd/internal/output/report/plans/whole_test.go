@@ -41,3 +41,22 @@ func TestStoppedSearchAdvisesGoingOn(t *testing.T) {
 		}
 	}
 }
+
+func TestStateOfSearch(t *testing.T) {
+	lower := []judge.PlannedChange{{Step: model.Step{Improvement: model.Improvement{Move: &model.Move{LowersRate: true}}}}}
+	for name, c := range map[string]struct {
+		plan                          judge.WholePlan
+		isUnfinished, needsLowerRates bool
+	}{
+		"finished":              {},
+		"stopped":               {plan: judge.WholePlan{IsStopped: true}, isUnfinished: true},
+		"stopped at the goal":   {plan: judge.WholePlan{IsStopped: true, MeetsGoals: true}},
+		"unconfirmed":           {plan: judge.WholePlan{IsUnconfirmed: true, MeetsGoals: true}, isUnfinished: true},
+		"lower rates":           {plan: judge.WholePlan{Changes: lower}, needsLowerRates: true},
+		"lower rates that miss": {plan: judge.WholePlan{Changes: lower, After: []model.Verdict{{Status: model.Fail}}}},
+	} {
+		if r := (Improved{Whole: &c.plan}); r.IsUnfinished() != c.isUnfinished || r.NeedsLowerRates() != c.needsLowerRates {
+			t.Errorf("%s: unfinished: %v, needs lower rates: %v", name, r.IsUnfinished(), r.NeedsLowerRates())
+		}
+	}
+}
