@@ -72,7 +72,7 @@ func (a *Analysis) Steps(q *model.Requirement, quote func(name string) string) (
 	}
 	f := &stepFinder{
 		Analysis: a,
-		written:  &model.System{Parts: a.sys.Parts, Nodes: a.nodes, Answers: a.sys.Answers},
+		written:  &model.System{Parts: a.sys.Parts, Nodes: a.nodes, Answers: a.sys.Answers, Maintenances: a.sys.Maintenances, Shocks: a.sys.Shocks},
 		stepOf:   map[int]int{},
 		shapeOf:  map[string]int{},
 

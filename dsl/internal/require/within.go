@@ -1,6 +1,7 @@
 package require
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -82,4 +83,18 @@ func writtenLatency(b *nodes.Builder, name string) string {
 		}
 	}
 	return ""
+}
+
+// ApplyRenewals finds the latencies again once the maintenance has been read, if that changes how often something hangs.
+// Renewals cause no refusal, because they only replace a known delay with a bound.
+func ApplyRenewals(b *nodes.Builder) {
+	if b.HasErrors() || !b.Sys.HasRenewals() {
+		return
+	}
+	for i := range b.Sys.Requirements {
+		if q := &b.Sys.Requirements[i]; q.Latency != nil {
+			steps, _ := b.Latency.Steps(q, func(string) string { return "" })
+			q.Latency = cmp.Or(steps, q.Latency)
+		}
+	}
 }

@@ -145,6 +145,9 @@ func TestHangsAsPausesOrStalls(t *testing.T) {
 		{pod: hangs + "capacity 10 rps", service: "demand 15 rps  runs pod x 3 timeout 5s retry 1", stalls: 2 * 0.02},
 		{pod: hangs, service: "runs pod x 3 timeout 5s health check every 10s fall 3", stalls: 0.02},
 
+		// A renewal changes the rate of these hangs, so they get only a bound.
+		{pod: "hangs every weibull(shape 2, mean 100s) for fixed(2s) " + renewed, service: "calls pod timeout 5s", stalls: 2 * 0.02},
+
 		// No renewal changes the rate of these hangs.
 		{pod: "hangs every weibull(shape 2, mean 100s) for fixed(2s)", service: "calls pod timeout 5s", hasPauses: true},
 		{pod: hangs + "fails every weibull(shape 2, mean 9d) repair 1m " + renewed, service: "calls pod timeout 5s", hasPauses: true},
