@@ -99,7 +99,7 @@ func (b *builder) assumedDowntime(subject string) []string {
 const AssumesUsualOutages = "Assumes " + usualOutage + " for each missing repair time."
 
 // RangesOverlap is the sentence for a comparison whose printed values differ, but that has no winner.
-const RangesOverlap = "The ranges that the missing repair times leave overlap."
+const RangesOverlap = "The ranges overlap, because repair times are missing."
 
 // AssumptionOf returns the sentences on missing repair times for an output that shows the given values. It is "" if none
 // is printed for an assumed time, or if a summary states that.
@@ -151,10 +151,11 @@ func rangeSentence(shown []Shown) string {
 		isOther := func(v Shown) bool {
 			return v.Measure == m && v.Service == first.Service && !quantity.Same(v.Value.Value, first.Value.Value)
 		}
-		if slices.ContainsFunc(shown, isOther) && first.Usual != nil { // In a comparison, its value tells the row.
-			subject += " of " + quantity.InProse(first.Value)
-		} else if first.Service != "" {
+		if first.Service != "" {
 			subject += " of " + first.Service
+		}
+		if slices.ContainsFunc(shown, isOther) && first.Usual != nil { // In a comparison, its value tells the row.
+			unit += " instead of " + quantity.InProse(first.Value)
 		}
 		return " With " + model.RepairRange + ", " + subject + " is between " + quantity.BoundsInProse(first.Value) + unit + "."
 	}

@@ -50,10 +50,10 @@ func TestAssumptionOf(t *testing.T) {
 	stated.statesAssumption = true
 	for want, shown := range map[string][]Shown{
 		"": {ranged("a", 3, 3, 3.01), {Value: downtime(1)}},
-		AssumesUsualOutages + " With 5 min to 1 d, the downtime of a is between 2.0 h and 5.0 h per year.":   {ranged("a", 2, 3, 5), ranged("b", 1, 4, 9)},
-		AssumesUsualOutages + " With 5 min to 1 d, the downtime of 3 h is between 2.0 h and 5.0 h per year.": {ranged("a", 2, 3, 5), ranged("a", 1, 4, 9)},
-		AssumesUsualOutages + " With 5 min to 1 d, the downtime is between 2.0 h and 5.0 h per year.":        {ranged("", 2, 3, 5), ranged("", 2, 3, 5)},
-		AssumesUsualOutages + " With 5 min to 1 d, the availability of a is between 90.0 % and 99.900 %.":    {available, ranged("b", 1, 4, 9)},
+		AssumesUsualOutages + " With 5 min to 1 d, the downtime of a is between 2.0 h and 5.0 h per year.":                {ranged("a", 2, 3, 5), ranged("b", 1, 4, 9)},
+		AssumesUsualOutages + " With 5 min to 1 d, the downtime of a is between 2.0 h and 5.0 h per year instead of 3 h.": {ranged("a", 2, 3, 5), ranged("a", 1, 4, 9)},
+		AssumesUsualOutages + " With 5 min to 1 d, the downtime is between 2.0 h and 5.0 h per year.":                     {ranged("", 2, 3, 5), ranged("", 2, 3, 5)},
+		AssumesUsualOutages + " With 5 min to 1 d, the availability of a is between 90.0 % and 99.900 %.":                 {available, ranged("b", 1, 4, 9)},
 		AssumesUsualOutages: {{Value: target.Span(downtime(3), nil)}},
 	} {
 		if got := AssumptionOf(shown); got != want {

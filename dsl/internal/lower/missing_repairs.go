@@ -38,14 +38,15 @@ func (l *Graph) needRepairTime(part int, delay float64) {
 }
 
 // EnsureRepairTime gives a part that has only an availability the assumed repair time. delay is the time in seconds after
-// which something reacts to its outages. It returns false for a part that is always down, because no repair time fits.
+// which something reacts to its outages. It returns false if no repair time fits, because the part is always down or
+// stands for a chance to start.
 func (l *Graph) EnsureRepairTime(part int, delay float64) bool {
 	p := &l.sys.Parts[part]
-	if p.IsDrawn() {
+	if p.IsDrawn() && !l.StartChances[part] {
 		l.needRepairTime(part, delay)
 		l.assumeRepair(p)
 	}
-	return !p.IsAlwaysDown()
+	return !LacksRepairTime(p)
 }
 
 // FindMissingRepairs finds the parts that need a repair time because they interact with others over time, as below a
@@ -54,7 +55,8 @@ func (l *Graph) FindMissingRepairs() {
 	// Maintenance waits for a part once it has a repair time, which can tie further parts to it.
 	for parts := dynamics.UndrawnParts(l.sys); parts != nil; parts = dynamics.UndrawnParts(l.sys) {
 		for _, part := range parts {
-			l.EnsureRepairTime(part, 0)
+			l.needRepairTime(part, 0)
+			l.assumeRepair(&l.sys.Parts[part])
 		}
 	}
 	if len(l.Unrepaired) == 0 {
@@ -156,9 +158,14 @@ func (l *Graph) NoteAssumedRepairs() {
 	}
 }
 
-// ReportLostPart reports that p is always down, although its outages must have a length. need is a clause that says why.
-func (l *Graph) ReportLostPart(code string, at model.Pos, need string, p *model.Part) {
+// ReportNoRepairFits reports a part for which EnsureRepairTime has failed. need is a clause that says why its outages must
+// have a length.
+func (l *Graph) ReportNoRepairFits(code string, at model.Pos, need string, part int) {
+	p := &l.sys.Parts[part]
+	help := "`%s` is never up, so no repair time fits. Remove it, or ask what its loss does with a `survives` requirement."
+	if l.StartChances[part] {
+		help = "`%s` has only a chance to start. List it directly in the standby that starts it."
+	}
 	l.ReportAt(code, at, "%s, nines needs to know how long an outage of `%s` lasts.", need, p.Name).
-		Help("`%s` is never up, so no repair time fits. Remove it, or ask what its loss does with a `survives` requirement.",
-			cmp.Or(p.Template, p.Name))
+		Help(help, cmp.Or(p.Template, p.Name))
 }

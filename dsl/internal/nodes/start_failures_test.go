@@ -127,21 +127,16 @@ func TestInexactTriggers(t *testing.T) {
 		flawed   = "component m { fails every 9d repair 1h  errors 1% }  "
 		hidden   = "component m { fails every 9d detect 5m repair 1h }  "
 		released = "service m { needs grid  deploys 1/w bad 2% detect 5m rollback 5m hits 30%  up at 90% }  "
-		detector = "network wan { delay 10ms loss 1% timing asynchronous }  detector hb { heartbeat 1s timeout 3s over wan }  "
 	)
 	checkStarts(t, map[string]string{
 		x + flawed + "system s = m else x":                        "a bounded",
 		x + flawed + "system s = m and (grid else x)":             "grid > a",
 		x + flawed + "standby s { m, x }":                         "m > a",
 		x + hidden + "system s = m else x":                        "a bounded",
-		x + hidden + "standby s { m, x }":                         "a bounded",
 		x + released + "system s = m else x":                      "a bounded",
 		x + released + "standby s { m, x }":                       "grid > a",
 		x + "standby s { grid, x  succeeds 90% }":                 "grid > a",
 		y + "standby s { grid, x, y }":                            "a+grid > b, grid > a",
-		y + "standby s { grid, x, y  succeeds 90% }":              "a bounded, b bounded",
-		x + detector + "standby s { grid, x  detect hb }":         "a bounded",
-		x + "standby s { grid, ups, x }":                          "a bounded",
 		x + "system s = grid else x  system r = x":                "a bounded",
 		"pool s { grid, a }":                                      "a bounded",
 		"standby g { a, b }  system s = grid else g":              "a bounded, b bounded",

@@ -102,12 +102,12 @@ func (b *Builder) NeedsRepairer(part int) bool {
 	return slices.ContainsFunc(b.Sys.Parts[part].Modes, func(m model.Mode) bool { return m.NeedsRepairer() })
 }
 
-// EnsureRepairTimes gives the parts that have only an availability the assumed repair time. If one of them is always down,
+// EnsureRepairTimes gives the parts that have only an availability the assumed repair time. If none fits one of them,
 // it reports an error with the given code and returns false. need is a clause such as "To count failovers".
 func (b *Builder) EnsureRepairTimes(parts []int, code string, at model.Pos, need string) bool {
 	for _, part := range parts {
 		if !b.Graph.EnsureRepairTime(part, 0) {
-			b.Graph.ReportLostPart(code, at, need, &b.Sys.Parts[part])
+			b.Graph.ReportNoRepairFits(code, at, need, part)
 			return false
 		}
 	}
