@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/judge"
 	"nines/model"
 	"nines/model/modeltest"
 )
@@ -168,5 +169,25 @@ func TestMeanOutageWithUnequalRepairs(t *testing.T) {
 	const single = "component a { availability 99.99% }  standby app { a x 2  switch 30m }  require app.mean_outage <= 5m"
 	if got, _ := reasonOf(t, single); got != model.Fail {
 		t.Errorf("with one part that lacks a time: got %s, want a miss", got)
+	}
+}
+
+// A summary prints the same for a service that it only lists, but spares its cases.
+func TestListedServicesNeedNoRange(t *testing.T) {
+	const text = `component a, b, c { availability 99% }
+		standby x { a x 2  switch 1m }  standby y { b x 2  switch 1m }
+		service inner { needs x }  service required { needs y }  service app { needs inner, required, c }
+		slo app 9%  slo required 9%`
+	for _, brief := range []bool{false, true} {
+		e, err := analyzerOf(t, load.Stdin, text).Measures(t.Context(), EvaluateOptions{Brief: brief})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range []string{"inner", "required", "app"} {
+			v, _ := judge.ResultOf(e.Results, name).Find(model.Unavailability)
+			if v.SpansCases() == (brief && name == "inner") || v.AsPrinted().Method != model.Exact {
+				t.Errorf("%s, brief %t: got %+v", name, brief, v)
+			}
+		}
 	}
 }

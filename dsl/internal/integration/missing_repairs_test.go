@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/montecarlo"
@@ -228,4 +229,9 @@ func TestSeveralExternals(t *testing.T) {
 	checkExactly(t, `external stripe, adyen { availability 90% }
 		service shop { needs stripe, adyen }
 		system s = any of shop x 2`, 1-0.9*0.9)
+	for _, text := range []string{"site a, b { availability 90% }", "external a b { availability 90% }"} {
+		if _, list := dsl.Load("m.nines", []byte(text), dsl.Options{}); len(list) == 0 || !strings.Contains(list[0].Summary, "cannot start with") {
+			t.Errorf("%s: got %v, want no statement", text, list)
+		}
+	}
 }

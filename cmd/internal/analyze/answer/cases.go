@@ -66,7 +66,8 @@ func addCases(sys *model.System, results []model.Result, q Question, evaluate ev
 		var selected []*model.Result
 		q.Targets = nil
 		for _, t := range c.Targets {
-			if r := judge.ResultOf(results, sys.Targets[t].Name); r != nil {
+			isSkipped := sys.Targets[t].Assumes.OnlyRepairs && slices.Contains(q.Minor, sys.Targets[t].Name)
+			if r := judge.ResultOf(results, sys.Targets[t].Name); r != nil && !isSkipped {
 				selected = append(selected, r)
 				q.Targets = append(q.Targets, r.Target.Name)
 			}
