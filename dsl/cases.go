@@ -256,7 +256,7 @@ func (b *builder) assumptionOf(t *model.Target, isSelected func(lower.Shortcut) 
 	}
 	if isSelected(lower.MissingRepairTime) {
 		names := model.JoinAssumed(b.unrepairedBelow(t))
-		return model.Assumption{Why: model.AssumedRepair, Help: "Give " + names + " `fails every … repair …` in place of the availability."}
+		return model.Assumption{Why: model.AssumedRepair, Help: "Give " + names + " `fails every ... repair ...` in place of the availability."}
 	}
 	taken := b.firstTaken(t, isSelected)
 	if taken == nil { // It changes a load on t from elsewhere.

@@ -41,7 +41,7 @@ func JoinAssumed(names []string) string {
 // RepairHelp returns the help for n components that have no repair time. It asks for the number of outages, because an
 // observed outage length beside a promised availability can give far too few.
 func RepairHelp(n int) string {
-	const how = " a repair time: `fails every … repair …` in place of the availability."
+	const how = " a repair time: `fails every ... repair ...` in place of the availability."
 	if n == 1 {
 		return "How often does it fail? Look that up, and give it" + how
 	}

@@ -144,15 +144,11 @@ func (l *Graph) AssumedNames() []string {
 // NoteAssumedRepairs marks each declaration with an assumed repair time. The notes have one text, so outputs merge them.
 func (l *Graph) NoteAssumedRepairs() {
 	names := l.AssumedNames()
-	verb := "has"
-	if len(names) > 1 {
-		verb = "have"
-	}
 	for i := range l.sys.Parts {
 		if p := &l.sys.Parts[i]; p.AssumedRepair {
 			l.ReportAt("N342", p.Pos,
-				"%s %s no repair time, so the number of outages is unknown. Ranges and verdicts allow for outages of %s.",
-				model.JoinAssumed(names), verb, model.RepairRange).
+				"The model gives no repair time for %s, so the number of outages is unknown. "+
+					"Ranges and verdicts allow for outages of %s.", model.JoinAssumed(names), model.RepairRange).
 				Help("%s", model.RepairHelp(len(names))).Approximates = true
 		}
 	}
