@@ -88,8 +88,8 @@ func TestToleranceWithoutRepairTime(t *testing.T) {
 func TestNoteOfAssumedRepairs(t *testing.T) {
 	checkCode(t, "N342", "component a, b { availability 99% }", map[string]string{
 		"system s = a or b":              "",
-		"standby s { a x 2  switch 1m }": "s.a has no repair time",
-		"standby s { a, b  switch 1m }":  "a and b have no repair time",
+		"standby s { a x 2  switch 1m }": "no repair time for s.a, so",
+		"standby s { a, b  switch 1m }":  "no repair time for a and b, so",
 	})
 }
 
