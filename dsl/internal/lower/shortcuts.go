@@ -64,6 +64,8 @@ const (
 	unnoticedHang       Shortcut = "unnoticed-hang"
 	unpausedMaintenance Shortcut = "unpaused-maintenance"
 	retryAfterHang      Shortcut = "retry-after-hang"
+	harmlessEnds        Shortcut = "harmless-ends"
+	renewingHang        Shortcut = "renewing-hang"
 	meanDelays          Shortcut = "mean-delays"
 	separateStages      Shortcut = "separate-stages"
 	UnknownStarts       Shortcut = "unknown-starts"
@@ -125,6 +127,8 @@ var shortcuts = map[Shortcut]struct {
 	unnoticedHang:       {why: model.SharedDetection, best: estimated, worst: asCompiled},
 	unpausedMaintenance: {why: model.SharedDetection, best: estimated, worst: asCompiled},
 	retryAfterHang:      {why: model.RetryAfterHang, best: asCompiled, worst: estimated},
+	harmlessEnds:        {why: model.SharedWait, best: asCompiled, worst: recompiled},
+	renewingHang:        {why: model.RenewingHang, best: asCompiled, worst: recompiled},
 	meanDelays:          {why: model.DetectionTimes, best: estimated, worst: estimated},
 	separateStages:      {why: model.SeparateStages, best: estimated, worst: estimated},
 	UnknownStarts:       {why: model.UnknownStarts, best: recompiled, worst: recompiled},
