@@ -70,7 +70,7 @@ func repairTrials(sys *model.System, v *model.Verdict) []repairTrial {
 	q := v.Requirement
 	t := targetOf(sys, q)
 	cases := sys.CasesOf(q.Target)
-	if v.Withheld == nil || !t.Assumes.OnlyRepairs || len(v.InCases) != len(cases) || sys.ReadingsOf(q) != nil ||
+	if v.Withheld == nil || !t.Assumes.OnlyRepairs || len(v.InCases) != len(cases) || len(sys.ReadingsOf(q)) > 0 ||
 		q.Confidence.P > 0 || peaksWithRepairs(t, q, q.Measure) {
 		return nil
 	}

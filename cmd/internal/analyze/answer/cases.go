@@ -10,8 +10,8 @@ import (
 	"nines/model/derive"
 )
 
-// This file runs a model together with its cases and its other readings; see model.Case and model.Reading. Evaluate,
-// Approximate, Explain and Decide all go through it, so their callers cannot forget them. Package judge combines them.
+// This file runs a model together with its cases; see model.Case. Evaluate, Approximate, Explain and Decide all go through
+// it, so their callers cannot forget them. Package judge combines them.
 
 // An evaluator answers a question on a system as it was compiled. It returns nil if that fails.
 type evaluator func(*model.System, Question) []model.Result
@@ -126,9 +126,7 @@ func (e Engines) Support(ctx context.Context, sys *model.System, verdicts []mode
 	for k := range sys.Cases {
 		e.decideCase(ctx, sys, k, verdicts, opts)
 	}
-	for _, r := range sys.Readings {
-		e.decideReading(ctx, sys, r, verdicts, opts)
-	}
+	e.decideReadings(ctx, sys, verdicts, opts)
 }
 
 // steadyState returns the long-run averages of the named target, as the caller of Decide has them, or nil.
@@ -185,44 +183,6 @@ func (e Engines) decideCase(ctx context.Context, sys *model.System, k int, verdi
 	}
 }
 
-// InReading returns the system of r, a reading of sys, or nil if the compiler cannot build it.
-func InReading(sys *model.System, r model.Reading) *model.System {
-	if other := r.Compile(); other != nil {
-		return withMissionOf(sys, other)
-	}
-	return nil
-}
-
-// decideReading adds to InReadings the statuses in r, a reading of sys.
-func (e Engines) decideReading(ctx context.Context, sys *model.System, r model.Reading, verdicts []model.Verdict, opts DecideOptions) {
-	selected := selectVerdicts(verdicts, func(v *model.Verdict) bool {
-		return v.Status != model.Undecided && r.Concerns(v.Requirement, sys.Mission)
-	})
-	if selected == nil {
-		return
-	}
-	opts.Known = nil
-	other := InReading(sys, r)
-	if other != nil {
-		same := SameTargets(sys, other)
-		var changed []*model.Verdict
-		for _, v := range selected {
-			if slices.Contains(same, sys.Targets[v.Requirement.Target].Name) {
-				v.InReadings = append(v.InReadings, v.Status)
-			} else {
-				changed = append(changed, v)
-			}
-		}
-		if selected = changed; selected == nil {
-			return
-		}
-		opts = e.withOwnResults(ctx, other, requirementsOf(selected), opts)
-	}
-	for i, found := range e.decideAgain(ctx, sys, other, selected, opts) {
-		selected[i].InReadings = append(selected[i].InReadings, found.Status)
-	}
-}
-
 // DecideIn returns the verdict of `nines eval` on the requirement of v in other, which is sys with other assumptions. It is
 // undecided if other is nil.
 func (e Engines) DecideIn(ctx context.Context, sys, other *model.System, v *model.Verdict) model.Verdict {
@@ -248,15 +208,22 @@ func (e Engines) withOwnResults(ctx context.Context, sys *model.System, requirem
 	return opts
 }
 
-// decideAgain returns the settled verdicts of other, a case or a reading of sys, on the requirements of some verdicts. They
-// are undecided if other is nil or invalid.
+// decideAgain returns the settled verdicts of other, a case of sys, on the requirements of some verdicts. They are undecided
+// if other is nil or invalid.
 func (e Engines) decideAgain(ctx context.Context, sys, other *model.System, verdicts []*model.Verdict, opts DecideOptions) []model.Verdict {
 	requirements := requirementsOf(verdicts)
+	for i := 0; other != nil && i < len(requirements); i++ {
+		requirements[i] = restated(requirements[i], sys, other)
+	}
+	return e.decideRestated(ctx, other, requirements, opts)
+}
+
+// decideRestated is decideAgain for requirements on other.
+func (e Engines) decideRestated(ctx context.Context, other *model.System, requirements []*model.Requirement, opts DecideOptions) []model.Verdict {
 	if other != nil {
 		var names []string
-		for i, q := range requirements {
-			requirements[i] = restated(q, sys, other)
-			names = append(names, sys.Targets[q.Target].Name)
+		for _, q := range requirements {
+			names = append(names, other.Targets[q.Target].Name)
 		}
 		if opts.Risks != nil {
 			opts.Risks = sync.OnceValue(func() []judge.Risk {
@@ -279,19 +246,31 @@ func (e Engines) decideAgain(ctx context.Context, sys, other *model.System, verd
 	return undecided
 }
 
-// restated returns q, a requirement on sys, for a case or a reading of sys. It may be one that the model does not state.
+// restated returns q, a requirement on sys, for a case or a reading of sys that has its target. It may be one that the model
+// does not state.
 func restated(q *model.Requirement, sys, other *model.System) *model.Requirement {
 	stated := derive.RestatedRequirement(other, q, sys)
-	if stated == nil {
+	target := targetIn(other, sys, q)
+	if stated == nil && target == q.Target {
 		return q
 	}
 	moved := *q
+	moved.Target = target
+	if stated == nil {
+		return &moved
+	}
 	moved.Survives = stated.Survives
 	moved.Latency = stated.Latency
-	if hasOtherHours := sys.Targets[q.Target].Year() != other.Targets[q.Target].Year(); hasOtherHours {
+	if hasOtherHours := sys.Targets[q.Target].Year() != other.Targets[target].Year(); hasOtherHours {
 		moved.Bound = stated.Bound // The limit for a window refers to them.
 	}
 	return &moved
+}
+
+// targetIn returns the index in other of the target of q, a requirement on sys, or model.None. A reading can have further
+// copies of a service.
+func targetIn(other, sys *model.System, q *model.Requirement) int {
+	return slices.IndexFunc(other.Targets, func(t model.Target) bool { return t.Name == sys.Targets[q.Target].Name })
 }
 
 func selectVerdicts(verdicts []model.Verdict, isSelected func(*model.Verdict) bool) (selected []*model.Verdict) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/words/lists"
 	"nines/model"
 )
 
@@ -79,8 +80,13 @@ func protectionsOnlyIn(v, other *judge.Version) (only []model.Protection) {
 }
 
 // compareInReadings is compare, but the result is also Unknown if another reading of the model contradicts it. help then
-// says why.
+// says why. It tries each kind of statement alone, and then adds one kind after another to the first.
 func (c Condition) compareInReadings(changes *judge.Changes, p judge.Pair) (_ Reason, help string) {
+	return c.compareInKinds(changes, p, len(changes.InReadings))
+}
+
+// compareInKinds is compareInReadings for at most the given number of the kinds that concern p.
+func (c Condition) compareInKinds(changes *judge.Changes, p judge.Pair, kinds int) (_ Reason, help string) {
 	const because = "The condition is true in only some cases, because "
 	found := c.compare(changes, p)
 	switch {
@@ -92,21 +98,21 @@ func (c Condition) compareInReadings(changes *judge.Changes, p judge.Pair) (_ Re
 		return found, ""
 	}
 	limit := judge.Limit(changes.After.System, p.After.Name, c.Measure)
-	for _, r := range changes.InReadings {
-		if !r.Open.Concerns(limit, changes.After.System.Mission) {
-			continue
-		}
+	open := lists.Filter(changes.InReadings, func(r judge.Reading) bool { return r.Open.Concerns(limit, changes.After.System.Mission) })
+	further := 1
+	for _, r := range open[:min(kinds, len(open))] {
 		reread := r.Changes()
 		same, exists := reread.PairLike(p)
 		if !exists {
 			return Imprecise, ""
 		}
-		switch other, help := c.compareInReadings(reread, same); {
+		switch other, help := c.compareInKinds(reread, same, further); {
 		case other == Unknown || other == Imprecise:
 			return other, help
 		case other != found:
 			return Unknown, because + r.Open.Reason + ". " + r.Open.Help
 		}
+		further = 0
 	}
 	return found, ""
 }

@@ -9,29 +9,45 @@ import (
 	"nines/model"
 )
 
-// softUses finds `uses`, which means `optional`. An author who `needs` some of their own services and `uses` others has
-// chosen between the two words.
+// softUses finds `uses`, which means `optional`, in a service that has no `needs`.
 func (f *finder) softUses() {
+	for s, uses := range clauses[*syntax.Uses](f) {
+		if !syntax.Has[*syntax.Needs](clausesOf(s)) {
+			f.addUses(s, uses)
+		}
+	}
+}
+
+// usesBesideNeeds finds `uses` in the other services, whose authors probably mean the difference. An author who `needs` some
+// of their own services and `uses` others has certainly chosen between the two words.
+func (f *finder) usesBesideNeeds() {
 	hasChosen := false
 	for _, needs := range clauses[*syntax.Needs](f) {
 		hasChosen = hasChosen || slices.ContainsFunc(needs.Items, f.isOwnService)
 	}
 	isOpen := func(need *syntax.Need) bool { return !hasChosen || !f.isOwnService(need) }
 	for s, uses := range clauses[*syntax.Uses](f) {
-		keyword := keywordOf(uses, uses.Items[0])
-		if !f.says(keyword, "uses") || !slices.ContainsFunc(uses.Items, isOpen) {
-			continue
+		if syntax.Has[*syntax.Needs](clausesOf(s)) && slices.ContainsFunc(uses.Items, isOpen) {
+			f.addUses(s, uses)
 		}
-		var names []string
-		for _, item := range uses.Items {
-			names = append(names, "`"+syntax.Written(item.X)+"`")
-		}
-		f.add(uses, replace(keyword, "needs ")).
-			means("`uses` declares a soft dependency, so `%s` is up without %s.", nameOf(s), model.JoinNames(names)).
-			otherwise("If the dependency is hard").
-			help("For a hard dependency, write `needs`.").
-			confirm("write `optional`")
 	}
+}
+
+// addUses adds the reading in which a clause of s is `needs`, unless it is spelled `optional`.
+func (f *finder) addUses(s syntax.Statement, uses *syntax.Uses) {
+	keyword := keywordOf(uses, uses.Items[0])
+	if !f.says(keyword, "uses") {
+		return
+	}
+	var names []string
+	for _, item := range uses.Items {
+		names = append(names, "`"+syntax.Written(item.X)+"`")
+	}
+	f.add(uses, replace(keyword, "needs ")).
+		means("`uses` declares a soft dependency, so `%s` is up without %s.", nameOf(s), model.JoinNames(names)).
+		otherwise("If the dependency is hard").
+		help("For a hard dependency, write `needs`.").
+		confirm("write `optional`")
 }
 
 // isOwnService reports whether need names a service that runs replicas, unlike a vendor or a group.
