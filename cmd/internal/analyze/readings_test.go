@@ -2,6 +2,9 @@ package analyze
 
 import (
 	"fmt"
+	"math"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -95,6 +98,7 @@ func TestKindsTogether(t *testing.T) {
 	}{
 		{zones + "service s { runs a x 3 in zone  uses db } require s survives any zone", "`uses`", model.Undecided},
 		{zones + "service s { runs a x 3 in zone  needs db } require s survives any zone", "without a place", model.Undecided},
+		{zones + "service s { runs a x 3 in zone  needs b } require s survives any zone", "without a place", model.Undecided},
 		{zones + "service s { runs a x 3 in zone  optional db } require s survives any zone", "", model.Pass},
 		{expiry + "service s { runs a  uses inner } require s.downtime <= 30h/y", "`uses`", model.Undecided},
 		{expiry + "service s { runs a  uses inner } require s.downtime <= 32h/y", "", model.Pass},
@@ -131,6 +135,59 @@ func TestReadingWithOtherTargets(t *testing.T) {
 		"service s { runs b  uses db }\nrequire s.downtime <= 29h/y\nrequire s.downtime <= 26h/y"
 	if got := statusesOf(checkOf(t, text, CheckOptions{})); !slices.Equal(got, []model.Status{model.Pass, model.Undecided}) {
 		t.Errorf("got %v", got)
+	}
+}
+
+// TestPatternsInUsedFiles uses each file twice, and only the second use can miss its requirement.
+func TestPatternsInUsedFiles(t *testing.T) {
+	const main = `use "lib.nines" as a { p = %s }
+		use "lib.nines" as b { p = %s }
+		domain zone[2] { fails every 2y repair 2h }
+		component pod { never fails }
+		service s { runs pod x 2 in zone  needs b.s }
+		require a.s.downtime <= 3.5h/y
+		require %s`
+	const db = "component db { fails every 90d repair 1h }\n"
+	for _, c := range []struct{ lib, first, second, requirement string }{
+		{"param p = 1y component c { fails every weibull(shape 3, mean p) repair 1d  fails every 60d repair 3m } service s { needs c }",
+			"40y", "4y", "b.s.downtime <= 3.5h/y"},
+		{db + "param p = 1% service r { needs db } service s { needs r hits p, db hits 50% }", "1%", "50%", "b.s.downtime <= 3.5h/y"},
+		{"param p = 1h component db { fails every 1y repair p } service s { needs db }", "1h", "1h", "s survives any zone"},
+	} {
+		folder := t.TempDir()
+		for name, text := range map[string]string{"lib.nines": c.lib, "main.nines": fmt.Sprintf(main, c.first, c.second, c.requirement)} {
+			if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		checked, err := analyzerOf(t, filepath.Join(folder, "main.nines"), "").Check(t.Context(), CheckOptions{})
+		if err != nil || checked.Verdicts[0].Status == model.Fail || checked.Verdicts[1].Status != model.Undecided {
+			t.Errorf("%s: got %+v and %v", c.lib, checked, err)
+		}
+	}
+}
+
+// TestHangsOfAgingComponents checks that wear-out changes neither the drills of a hang nor the single points of failure.
+func TestHangsOfAgingComponents(t *testing.T) {
+	const text = "component pod { fails every %s repair 4h  hangs every 1d for fixed(20s) }\n" +
+		"service s { runs pod x 3 }\nrequire s survives any pod within 1s\nrequire s survives any pod within 21s"
+	plain, aging := fmt.Sprintf(text, "3y"), fmt.Sprintf(text, "weibull(shape 2, mean 3y)")
+	if got := statusesOf(checkOf(t, aging, CheckOptions{})); !slices.Equal(got, []model.Status{model.Fail, model.Pass}) {
+		t.Errorf("got %v", got)
+	}
+	x := adviceOf(t, analyzerOf(t, load.Stdin, aging), true)
+	for _, cut := range x.Cuts.Listed {
+		if len(cut.Events) == 1 && cut.Events[0].How != model.Lost.String() {
+			t.Errorf("got the single point of failure %v", cut.Events[0])
+		}
+	}
+	isShorterHang := func(fix model.Improvement) bool { return fix.Subject.Name == "s.pod" && fix.Subject.Detail == "hang" }
+	if !slices.ContainsFunc(listedFixes(x), isShorterHang) {
+		t.Errorf("got the fixes %s", describeFixes(x))
+	}
+	want, _ := adviceOf(t, analyzerOf(t, load.Stdin, plain), true).Find(model.Unavailability)
+	if got, _ := x.Find(model.Unavailability); math.Abs(got.Value/want.Value-1) > 1e-3 {
+		t.Errorf("got %g, want %g", got.Value, want.Value)
 	}
 }
 

@@ -35,12 +35,12 @@ func TestHangRenewsNothing(t *testing.T) {
 func TestHangsThatStay(t *testing.T) {
 	const leak = "fails every weibull(shape 3, mean 5d) repair 10m "
 	for text, want := range map[string]bool{
-		"component pod { " + leak + "hangs every fixed(6h) for 2s } service s { needs pod }":                    true,
-		"component pod { " + leak + "hangs every 6h for 2s } standby s { pod x 2 cold }":                        true,
-		"component pod { " + leak + "hangs every 6h for 2s } shock every 1y hits pod each 50% repair 1h service s { needs pod }":       true,
-		"component pod { " + leak + "hangs every 6h for 2s } standby s { pod x 2 }":                             false,
-		"component pod { fails every 5d repair 10m  hangs every fixed(6h) for 2s } service s { needs pod }":     false,
-		"component pod { hangs every 5d for 10m  hangs every weibull(shape 3, mean 5d) for 2s } system s = pod": false,
+		"component pod { " + leak + "hangs every fixed(6h) for 2s } service s { needs pod }":                                     true,
+		"component pod { " + leak + "hangs every 6h for 2s } standby s { pod x 2 cold }":                                         true,
+		"component pod { " + leak + "hangs every 6h for 2s } shock every 1y hits pod each 50% repair 1h service s { needs pod }": true,
+		"component pod { " + leak + "hangs every 6h for 2s } standby s { pod x 2 }":                                              false,
+		"component pod { fails every 5d repair 10m  hangs every fixed(6h) for 2s } service s { needs pod }":                      false,
+		"component pod { hangs every 5d for 10m  hangs every weibull(shape 3, mean 5d) for 2s } system s = pod":                  false,
 	} {
 		if got := approximatedTargets(t, text) != ""; got != want {
 			t.Errorf("%s\napproximated: got %t, want %t", text, got, want)

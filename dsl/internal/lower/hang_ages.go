@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"cmp"
 	"slices"
 
 	"nines/model"
@@ -62,11 +61,11 @@ func (l *Graph) moveRandomHangs(part int) {
 	p.Automaton = model.NewAutomaton(others)
 	p.Causes = append(slices.Clone(p.Causes), len(l.sys.Parts))
 
-	label := model.FailHang.String()
-	around := model.NewPart(model.Name{Declared: l.sys.PartEvent(part).Name, Label: label}.String(), hangs...)
+	name := model.Name{Declared: l.sys.PartEvent(part).Name, Label: model.FailHang.String()}
+	around := model.NewPart(name.String(), hangs...)
 	around.Kind = model.Domain
 	around.IsComponent = true
-	around.Template = model.Name{Declared: cmp.Or(p.Template, p.Name), Label: label}.String()
+	around.Template = p.Template
 	around.Title = l.sys.PartEvent(part).Title
 	around.Group = p.Group
 	around.Owner = p.Owner
@@ -78,7 +77,11 @@ func (l *Graph) moveRandomHangs(part int) {
 // failure matters in the long run.
 func (l *Graph) boundRenewals(part int) {
 	p := &l.sys.Parts[part]
-	l.Take(renewingHang, l.leafIn(part), "Move the hangs of `"+model.Unindexed(l.sys.PartEvent(part).Name)+"` to a separate component.")
+	help := "Move the hangs of `" + p.Template + "` to a separate component."
+	l.Take(renewingHang, l.leafIn(part), help)
+	l.ReportAt("N346", p.Modes[slices.IndexFunc(p.Modes, ages)].Pos,
+		"nines cannot keep the age of `%s` across its hangs, so the results get a range.", p.Template).
+		Help("%s", help).Approximates = true
 	if l.Assumed.Lean != Worst {
 		return
 	}
