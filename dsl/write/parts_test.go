@@ -1,13 +1,11 @@
 package write_test
 
 import (
-	"io"
 	"strings"
 	"testing"
 
 	"nines/dsl"
 	"nines/dsl/internal/dsltest"
-	"nines/dsl/write"
 )
 
 // On a spare, `availability` would describe outages, and not the chance that it starts.
@@ -28,14 +26,5 @@ func TestRenewalIsWritten(t *testing.T) {
 		if again.Maintenances[0].Renews != (option != "") {
 			t.Errorf("with %q: got\n%s", option, text)
 		}
-	}
-}
-
-// A written standby would hand over without risk before maintenance, which a nested spare cannot.
-func TestUnplannedStartsAreRefused(t *testing.T) {
-	err := write.System(io.Discard, dsltest.LoadWithComponent(t, `component b, c { fails to start 10% }
-		system s = a else b else c  maintenance m { takes a every 1w for 1h }`))
-	if err == nil || !strings.Contains(err.Error(), "during maintenance") {
-		t.Errorf("got %v", err)
 	}
 }

@@ -76,8 +76,6 @@ func (w *writer) checkFeatures() {
 			w.reportUnwritable(n.Pos, "the error rate of %s cannot be written yet", s.NameOf(i))
 		} else if n.IsRoute() && slices.ContainsFunc(s.Around(i), isChecked) { // a standby would see crashes at once
 			w.reportUnwritable(n.Pos, "the failover of the %s after a health check cannot be written yet", s.NameOf(i))
-		} else if n.Waiting != nil && n.Waiting.Unplanned && s.Maintenances != nil {
-			w.reportUnwritable(n.Pos, "the %s during maintenance cannot be written yet", s.NameOf(i))
 		} else if n.Tries > 0 {
 			w.reportUnwritable(n.Pos, "the retries of late answers from %s cannot be written yet", s.NameOf(i))
 		}

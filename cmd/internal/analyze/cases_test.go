@@ -240,30 +240,18 @@ func TestChangeOfUnknownStarts(t *testing.T) {
 	}
 }
 
-// gridDowntime is the seconds per year for a repair of 3 h every 10 years, and maintenance of 2 h every 30 days.
-const gridDowntime = (3.0/10 + 2*365.0/30) * 3600
-
-// TestSpareBehindMaintenance has a spare that fails to start in 5 % of the grid's outages.
-func TestSpareBehindMaintenance(t *testing.T) {
-	v := checkOf(t, `component grid { fails every 10y repair 3h  maintenance every 30d for 2h }
-		component diesel { fails to start 5% }
-		service generator { needs diesel }
-		service hall { needs grid else generator }
-		require hall.downtime <= 30m/y`, CheckOptions{})[0]
-	if v.Status != model.Fail || math.Abs(v.Value.Value/(0.05*gridDowntime)-1) > 1e-3 {
-		t.Errorf("got %s with %+v", v.Status, v.Value)
-	}
-}
-
-// TestNestedChoiceBehindMaintenance has two spares, neither of which starts in 1 % of the grid's outages.
+// TestNestedChoiceBehindMaintenance has two spares, neither of which starts after 1 % of the grid's failures. Its
+// maintenance adds no downtime.
 func TestNestedChoiceBehindMaintenance(t *testing.T) {
 	const text = `component grid { fails every 10y repair 3h  maintenance every 30d for 2h }
 		component a, b { fails to start 10%% }
 		service hall { needs %s }
 		require hall.downtime <= 5m/y`
+	// Seconds per year. A failure during maintenance needs no start, because a spare already runs.
+	const unplanned = 3.0 / 10 * 3600 * (1 - 2.0/(30*24))
 	for _, choice := range []string{"grid or any of a x 2", "grid else a else b"} {
 		v := checkOf(t, fmt.Sprintf(text, choice), CheckOptions{})[0]
-		if v.Status != model.Fail || math.Abs(v.Value.Value/(0.01*gridDowntime)-1) > 1e-3 {
+		if v.Status != model.Pass || math.Abs(v.Value.Value/(0.01*unplanned)-1) > 1e-3 {
 			t.Errorf("%s: got %s with %+v", choice, v.Status, v.Value)
 		}
 	}

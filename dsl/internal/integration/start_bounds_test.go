@@ -16,8 +16,7 @@ func TestCasesOfBoundedStarts(t *testing.T) {
 	const pair = 0.01 * 0.01
 	for text, worst := range map[string]float64{
 		"pool g { grid, a }": 0.01,
-		"system g = grid else a else b  common cause 10% among a, b":                                0.01,
-		"standby g { grid, x }  system r = ups else x  maintenance w { takes ups every 1w for 1h }": 0.01,
+		"system g = grid else a else b  common cause 10% among a, b": 0.01,
 	} {
 		sys, err := compile(parts + text)
 		if err != nil {

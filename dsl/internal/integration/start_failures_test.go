@@ -3,7 +3,6 @@ package integration
 import (
 	"math"
 	"slices"
-	"strings"
 	"testing"
 
 	"nines/model"
@@ -91,39 +90,22 @@ func TestAttemptAtEachFailover(t *testing.T) {
 	}
 }
 
-// TestAttemptAtEachMaintenance has spares that fail in a share p of the rounds. The first round is at 100h, and the number
-// of rounds until the first such failure is geometric, which gives the MTTF.
-func TestAttemptAtEachMaintenance(t *testing.T) {
-	const parts = `component grid { never fails  maintenance every 100h for fixed(1h) }  component tank { never fails }
-		component a, b { fails to start 10% }
-	`
-	for text, p := range map[string]float64{
-		"service x { needs a }  system s = grid else x": 0.1,
-		"system s = grid else a else b":                 0.01,
-		"system s = grid or any of a x 2":               0.01,
-		"system s = grid else (a and b)":                0.19,
-		"system s = 2 of (grid, tank, a, b)":            0.01,
-	} {
-		got := solveStarts(t, parts+text, model.Unavailability, model.Outages, model.MTTF)
-		if want := []float64{p / 100, p * model.Year / (100 * 3600), 100 / p * 3600}; !areClose(got, want) {
-			t.Errorf("%s: got %g, want %g", text, got, want)
-		}
-		announced := strings.Replace(parts, "fixed(1h)", "fixed(1h) announced", 1)
-		if got := solveStarts(t, announced+text, model.Planned); !areClose(got, []float64{p / 100 * model.Year}) {
-			t.Errorf("%s: planned is %g, want %g", text, got, p/100*model.Year)
-		}
-	}
-}
-
 // TestPlannedHandover has spares that start only for the failures of the grid, and take no risk for its maintenance.
 func TestPlannedHandover(t *testing.T) {
 	const parts = `component grid { fails every 10y repair 3h  maintenance every 30d for 2h }
-		component a, b { fails to start 10% }
+		component a, b { fails to start 10% }  component tank { never fails }
 	`
 	for text, p := range map[string]float64{
-		"system s = grid else a":                       0.1,
-		"system s = (grid else a) else b":              0.01,
-		"service x { needs a }  standby s { grid, x }": 0.1,
+		"service x { needs a }  system s = grid else x":                            0.1,
+		"system s = grid else a else b":                                            0.01,
+		"system s = grid or any of a x 2":                                          0.01,
+		"system s = grid else (a and b)":                                           0.19,
+		"system s = grid else (a and tank) else (b and tank)":                      0.01,
+		"system s = 2 of (grid, tank, a, b)":                                       0.01,
+		"service x { needs a }  standby s { grid, x }  system other = grid else x": 0.1,
+		"system s = grid else a":                                                   0.1,
+		"system s = (grid else a) else b":                                          0.01,
+		"service x { needs a }  standby s { grid, x }":                             0.1,
 	} {
 		got := solveStarts(t, parts+text, model.Unavailability)[0]
 		if want := p * 3 * 3600 / (10 * model.Year); math.Abs(got/want-1) > 0.01 {
@@ -183,7 +165,6 @@ func TestBoundedStarts(t *testing.T) {
 		"service m { runs grid x 2 health check every 10s fall 3 }  system s = m else x",
 		"component m { fails every 9y }  component d { fails to start 1% }  system s = m else (d and d)\n" +
 			"maintenance w { takes m every 1w for 1h }",
-		"standby s { grid, x }  system other = ups else x  maintenance w { takes ups every 1w for 1h }",
 	} {
 		sys, err := compile(parts + text)
 		if err != nil {

@@ -31,17 +31,10 @@ func (b *Builder) ShareStartFailures(parts []int, cause model.Pos) bool {
 // repairs or maintenance, or make it fail only some requests. The spare never fails in the best case, and never starts in
 // the worst.
 func (b *Builder) BoundStarts() {
-	isWork := func(part int) bool {
-		return b.Sys.Parts[part].Kind == model.PlannedWork && b.Sys.Parts[part].Modes != nil
-	}
 	for _, leaf := range slices.Sorted(maps.Keys(b.spareTriggers)) {
 		t := b.spareTriggers[leaf]
 		failsPartly := func() bool { return t.hasGate && !b.Sys.HasSingleOutcome(t.idle) }
-		// A standby takes no risk for a planned handover, but a gate plans nothing. One trigger cannot do both.
-		isMaintained := func() bool {
-			return t.hasGate && t.hasStandby && slices.ContainsFunc(b.Sys.Around(t.idle), isWork)
-		}
-		if !t.isUnsure && !failsPartly() && !isMaintained() && !(t.isOnce && b.hasFailure(t.idle, isRepaired)) {
+		if !t.isUnsure && !failsPartly() && !(t.isOnce && b.hasFailure(t.idle, isRepaired)) {
 			continue
 		}
 		part := b.Sys.Nodes[leaf].Part
