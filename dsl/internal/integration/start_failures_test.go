@@ -1,12 +1,14 @@
 package integration
 
 import (
+	"errors"
 	"math"
 	"slices"
 	"testing"
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/markov"
 )
 
 // solveStarts returns the exact values of the given measures for the service or system s in text.
@@ -186,5 +188,24 @@ func TestCommonCauseLeavesStartsAlone(t *testing.T) {
 		system s = grid else a  system other = b`, model.Unavailability)
 	if !areClose(got, []float64{0.001}) {
 		t.Errorf("got %g, want 0.001", got)
+	}
+}
+
+// TestManySparesStartAtOnce has one failure with 2^14 outcomes. The solver must give up, even without a work limit.
+func TestManySparesStartAtOnce(t *testing.T) {
+	sys, err := compile(`external grid { fails every 60d repair 3h }
+		component diesel { fails to start 2% repair 8h }  component tank { never fails }
+		service hall { needs grid else (diesel and tank) }  service s { needs all of hall x 14 }`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	opts := analytic.Options{Targets: []string{"s"}, Measures: []model.Measure{model.Unavailability}}
+	results, _, err := analytic.Evaluate(t.Context(), sys, opts)
+	if err != nil {
+		if !errors.Is(err, markov.ErrSize) {
+			t.Fatal(err)
+		}
+	} else if v, known := results[0].Find(model.Unavailability); known {
+		t.Errorf("got %v from a chain that lacks outcomes", v)
 	}
 }
