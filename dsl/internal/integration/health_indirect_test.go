@@ -145,7 +145,7 @@ service s { runs pod x 3 in host health check every 10s fall 3 }
 // their own settings.
 func TestObserversRunOut(t *testing.T) {
 	const own = int(model.LastObserver)
-	text := "domain zone[2] { fails every 1y repair fixed(9h) }\ncomponent vm { never fails }\n"
+	text := "domain zone[2] { fails every 1y repair fixed(90h) }\ncomponent vm { never fails }\n"
 	for i := range own + 1 {
 		text += fmt.Sprintf("service s%d { runs vm x 2 in zone health check every %ds fall 1 }\n", i, i+1)
 		if i < own-1 {

@@ -16,8 +16,9 @@ import (
 // each such time costs the engines a phase. So a pool gets it only if it matters; see model.Part.Returns. Where it
 // matters but cannot be applied, the results get a range.
 
-// littleChange is the relative change of a downtime that needs no mark. It is 1%, less a margin for the estimate.
-const littleChange = 0.01 / overlapMargin
+// littleChange is the relative change of a downtime that an exact result may omit. It is at most half of the last of the
+// three digits that are printed, less a margin for the estimate.
+const littleChange = 0.0005 / overlapMargin
 
 // mostTimeReturning limits the share of time in which a domain is back for only some users. It cannot fail then, which
 // makes its faults rarer for the others too.
