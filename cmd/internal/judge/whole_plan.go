@@ -29,6 +29,7 @@ type WholePlan struct {
 	System        *model.System   // the model with the changes
 	Before, After []model.Verdict // on each selected requirement, without and with the changes
 	Feasible      []model.Verdict // like After, but without the changes that lower a failure rate
+	Implied       []model.Verdict // undecided, on requirements that only another reading has, such as an `sla`
 
 	Obstacles    []RejectedPlan // if the search fails
 	StillMissed  []string       // the requirements that the plan is not for, and that are missed with and without it
