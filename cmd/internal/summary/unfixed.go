@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/words/quantity"
 	"nines/model"
+	"nines/model/dist"
 )
 
 // This file gives the reason why a large cause of downtime has no fix.
@@ -87,6 +89,41 @@ func SpareHint(sys *model.System, cause model.Cost) string {
 	}
 	return fmt.Sprintf("%s replicas of %s are needed. If each holds its own data, give each a copy. "+
 		"If one spare could replace any of them, write `%d of %s x %d`", all, part.Template, count, part.Template, count+1)
+}
+
+// RenewalHint returns the sentences that suggest a scheduled replacement, if the largest cause that a plan leaves is the
+// wear-out of a component that has none. It is otherwise "".
+func RenewalHint(sys *model.System, plan *model.Plan) string {
+	if plan.Reached || plan.Left == nil {
+		return ""
+	}
+	part := partOf(sys, plan.Left[0])
+	isRenewed := func(m model.Maintenance) bool {
+		return slices.ContainsFunc(sys.Renewed(&m), func(i int) bool { return &sys.Parts[i] == part })
+	}
+	if part == nil || part.Kind != model.Component || slices.ContainsFunc(sys.Maintenances, isRenewed) {
+		return ""
+	}
+	var life dist.Law // of the mode that does the most harm
+	most := 0.0
+	for _, m := range part.DeclaredModes() {
+		if m.Starts != nil || m.IsMaintenance() {
+			continue
+		}
+		harm := 1 / m.Every.Mean()
+		if plan.Goal == nil && m.Repair != nil { // The plan is about the downtime.
+			harm *= m.Repair.Mean()
+		}
+		if harm > most {
+			life, most = m.Every, harm
+		}
+	}
+	const failedShare = 0.05 // before the replacement in the example
+	if life == nil || life.Hazard(life.Mean()) <= life.Hazard(life.Quantile(failedShare)) {
+		return ""
+	}
+	return fmt.Sprintf("%s wears out, and no scheduled replacement was tried. To model one, give it a clause such as "+
+		"`maintenance every %s for 10m renews announced`.", part.Template, quantity.RoundedLiteral(life.Quantile(failedShare), 1))
 }
 
 // AddsSpare reports whether a fix adds a replica to several that are all needed.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
 	"nines/model/dist"
@@ -51,6 +52,36 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 				"that age, wear and maintenance take it down for about %s per year, not %s.",
 				declaredName(p), quantity.Duration(renewed*model.Year), quantity.Duration(asWritten*model.Year)),
 			Help: help,
+		}
+	}
+	return nil
+}
+
+// FailedByReplacement returns a note if maintenance with `renews` causes most of the failures in x, and these decide
+// whether a service survives its mission. It is otherwise nil. x may be nil.
+func FailedByReplacement(sys *model.System, x *judge.Focused) *model.Diagnostic {
+	if x == nil || x.Focus.Measure != model.Reliability && x.Focus.Measure != model.MTTF {
+		return nil
+	}
+	for _, m := range sys.Maintenances {
+		if !m.Renews || m.Announced {
+			continue
+		}
+		share := 0.0
+		for _, cost := range x.Budget {
+			isCause := func(slot int) bool { return sys.PartEvent(slot).Name == cost.Subject() }
+			if cost.Cause == model.MaintenanceCause && slices.ContainsFunc(m.Slots, isCause) {
+				share += cost.Share
+			}
+		}
+		if share > 0.5 {
+			return &model.Diagnostic{
+				Severity: model.Note,
+				Code:     "N340",
+				Pos:      m.Pos,
+				Summary:  fmt.Sprintf("The scheduled replacement is itself the main failure of `%s`.", x.Target.Name),
+				Help:     announceHelp,
+			}
 		}
 	}
 	return nil

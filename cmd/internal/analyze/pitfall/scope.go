@@ -53,6 +53,8 @@ func (c *misreadingCheck) partialOutagesNote() *model.Diagnostic {
 	return nil
 }
 
+const announceHelp = "If scheduled maintenance should not count as a failure, add `announced` to it."
+
 // firstMaintenanceNote returns a note for a service whose time to failure is short only because its first maintenance
 // comes early. The time to failure counts from Monday at 00:00, so a maintenance on Tuesday ends it after a day.
 //
@@ -85,7 +87,7 @@ func (c *misreadingCheck) firstMaintenanceNote() *model.Diagnostic {
 				Summary: fmt.Sprintf("The time to failure of `%s` counts from Monday at 00:00, so it mostly ends at the "+
 					"first maintenance. In the long run, there is an outage every %s.",
 					r.Target.Name, quantity.RoughDuration(model.Year/outages.Value)),
-				Help: "If scheduled maintenance should not count as a failure, add `announced` to it.",
+				Help: announceHelp,
 			}
 		}
 	}
