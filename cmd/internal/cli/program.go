@@ -28,6 +28,7 @@ type Program struct {
 	out            *standardOutput // Stdout, with its first error
 	Files          *load.Files     // every file that has been read
 	destinations   []Destination   // the files that the flags ask to write
+	flags          *pflag.FlagSet  // of the command; nil before Start
 
 	// The flags that all commands have.
 	noColor   bool
@@ -107,6 +108,7 @@ func (p *Program) Run(execute func() error) int {
 // Start starts the limits of time and memory, and checks the parsed flags of c for the mistakes that any command can
 // have. It is the PersistentPreRunE of the top-level command.
 func (p *Program) Start(c *cobra.Command, _ []string) error {
+	p.flags = c.Flags()
 	p.startLimits()
 	p.warnAboutOutput(c)
 	return rejectNegativeFlags(c)

@@ -47,20 +47,30 @@ func (p *Program) AsExitError(err error) *exit.Error {
 	case errors.Is(err, context.Canceled):
 		return &exit.Error{Code: exit.CodeInterrupted, Err: exit.Sentence("Interrupted.")}
 	case errors.Is(err, context.DeadlineExceeded):
-		return exit.Undecided("Raise --timeout, or select a single service with `--system NAME`.",
-			"Timed out after %s.", p.Timeout.Text)
+		return exit.Undecided(p.raiseHint("--timeout"), "Timed out after %s.", p.Timeout.Text)
 	case errors.Is(err, analyze.ErrRare): // `--method rare` does not apply to the model
 		return exit.Undecided("Leave out --method to let nines choose one.", "Cannot simulate: %w.", err)
 	case analyze.IsLimit(err):
 		hint := "Run `nines simulate`, which has no such limit."
-		if errors.Is(err, analyze.ErrNodes) {
+		if errors.Is(err, analyze.ErrNodes) && p.HasFlag("max-nodes") {
 			hint = "Raise --max-nodes, or run `nines simulate`, which has no such limit."
-		} else if errors.As(err, new(interface{ MaxStates() int })) {
+		} else if errors.As(err, new(interface{ MaxStates() int })) && p.HasFlag("max-states") {
 			hint = "Raise --max-states, or run `nines simulate`, which has no such limit."
 		}
 		return exit.Undecided(hint, "The solver cannot handle this model: %w.", err)
 	}
 	return exit.Undecided(exit.NoHint, "Cannot finish: %w.", err)
+}
+
+// HasFlag reports whether the running command has the flag with the given name, which has no dashes in front.
+func (p *Program) HasFlag(name string) bool { return p.flags != nil && p.flags.Lookup(name) != nil }
+
+// raiseHint returns the advice for a command that has reached the limit of a flag.
+func (p *Program) raiseHint(flag string) string {
+	if p.HasFlag("system") {
+		return "Raise " + flag + ", or select a single service with `--system NAME`."
+	}
+	return "Raise " + flag + "."
 }
 
 // PrintError writes the diagnostics, message and hint of a command's error to standard error, and returns its exit

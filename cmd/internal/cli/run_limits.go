@@ -95,7 +95,7 @@ func (p *Program) enforceMaxMemory(ctx context.Context) {
 		used := mapped - released // Released memory has been returned to the operating system.
 		// The ballast counts as used, but takes no physical memory.
 		if used > uint64(p.maxMemory.Bytes)+uint64(len(ballast())) {
-			p.abandon(exit.Undecided("Raise --max-memory, or select a single service with `--system NAME`.",
+			p.abandon(exit.Undecided(p.raiseHint("--max-memory"),
 				"Stopped because the calculation needs more than %s of memory.", p.maxMemory.Text))
 		}
 		time.Sleep(interval)

@@ -36,7 +36,7 @@ var hints = map[string]string{
 	"N216": "Check the model for extremely large or small times.", // rounding errors prevent a result
 
 	// The simulation has too little data for a reliable value.
-	"N221": "Allow more time with `--time` or `--timeout`.",
+	"N221": "Allow more time with `--timeout`, or run `nines simulate --time 1m`.",
 	"N222": "Simulate more runs, for example with `nines simulate --runs 100000`.",
 	"N223": "Simulate for longer, for example with `nines simulate --time 1m`.",
 

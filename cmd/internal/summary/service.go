@@ -41,7 +41,7 @@ func (s *Service) howToGet(m model.Measure) string {
 	for _, v := range s.tooWide {
 		switch {
 		case v.Measure == m && v.Method == model.Simulated:
-			return "simulate for longer with `--time 1m`"
+			return "run `nines simulate --time 1m`"
 		case v.Measure == m:
 			return "estimate it with `nines simulate`"
 		}

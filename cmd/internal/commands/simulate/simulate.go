@@ -225,6 +225,7 @@ func (s *simulation) writeResult(found *analyze.Simulated) error {
 	s.ShowDiagnostics(found.Notes, model.Warning)
 	r := present.Simulated(s.analyzer, found)
 	r.Complete = s.All
+	r.LacksAll = !s.HasFlag("all")
 	if !found.Converged {
 		r.Simulation.Unfinished = fmt.Sprintf("stopped before --until %s was reached", s.until.Text)
 	}

@@ -104,7 +104,7 @@ func (r *Report) LimitedNotes(notes []model.Diagnostic) layout.Block {
 	})
 	t := layout.Notes(firsts[:min(len(firsts), maxNotes)])
 	if more := len(notes) - len(t.Notes); more > 0 {
-		t.Footnotes = []string{quantity.Plural(more, "1 more note: see --all", "%d more notes: see --all")}
+		t.Footnotes = []string{quantity.Plural(more, "1 more note", "%d more notes") + r.seeAll()}
 	}
 	return t
 }
@@ -132,4 +132,12 @@ func (r *Report) WithPlaces(notes []model.Diagnostic) []model.Diagnostic {
 // ContainsMeasure reports whether list has an entry for the measure m of the given service.
 func ContainsMeasure(list []summary.Shown, service string, m model.Measure) bool {
 	return slices.ContainsFunc(list, func(v summary.Shown) bool { return v.Service == service && v.Measure == m })
+}
+
+// seeAll returns the end of a footnote that counts what is left out.
+func (r *Report) seeAll() string {
+	if r.LacksAll {
+		return ": see --format json"
+	}
+	return ": see --all"
 }

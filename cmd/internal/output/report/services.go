@@ -30,7 +30,7 @@ func (o *overview) serviceTable() layout.Block {
 		o.shownValues = append(o.shownValues, listed.valuesIn(columns)...)
 	}
 	if leftOut > 0 {
-		footnote := quantity.Plural(leftOut, "1 more service: see --all", "%d more services: see --all")
+		footnote := quantity.Plural(leftOut, "1 more service", "%d more services") + o.seeAll()
 		t.Footnotes = append(t.Footnotes, footnote)
 	}
 	return t
