@@ -27,6 +27,9 @@ type Coverage struct {
 	Confidence float64
 }
 
+// missed returns the number of occurrences that a simulation may all have missed by chance.
+func (c *Coverage) missed() float64 { return -math.Log((1 - c.Confidence) / 2) }
+
 // Unseen holds what a simulation of one target may lack.
 type Unseen struct {
 	Harm stats.Vector // per second
@@ -63,12 +66,15 @@ func (p *Plan) Unseen(target int, c Coverage) (u Unseen) {
 		partial := p.unseenAmong(target, c, func(o *overlap.Outage) bool { return o.Loss < 1 })
 		u.Harm[stats.DegradedTime] = partial.Harm[stats.DownTime]
 	}
+	if c.IsMission && c.Memory > 0 {
+		u.Harm.Add(new(p.unseenInMissions(target, c)), 1)
+	}
 	return u
 }
 
 // unseenAmong is Unseen for some of the outages of a target, as if each took it down.
 func (p *Plan) unseenAmong(target int, c Coverage, counts func(*overlap.Outage) bool) (u Unseen) {
-	missed := -math.Log((1 - c.Confidence) / 2)
+	missed := c.missed()
 	mission := 0.0
 	if c.IsMission {
 		mission = c.Memory
