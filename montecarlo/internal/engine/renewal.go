@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"math"
 	"slices"
 
 	"nines/model/dynamics"
@@ -9,7 +10,7 @@ import (
 // This file has what the simulator plans for components that maintenance renews. The renewal itself is a restart of their
 // timers; see Process.UpdateTimers.
 
-// findRenewals fills r.renewedMeans.
+// findRenewals fills r.renewedMeans and r.renewalDates.
 func (r *Rule) findRenewals() {
 	if r.Set == nil || !r.Set.HasRenewals() {
 		return
@@ -24,6 +25,39 @@ func (r *Rule) findRenewals() {
 			r.renewedMeans[c.Clock] = sys.MeanTimeToFailure(part, c.Law)
 		}
 	}
+	r.renewalDates = map[int][]float64{}
+	for _, due := range r.Set.Calendar().Dues {
+		for _, k := range due.Rounds {
+			for _, part := range sys.Renewed(&sys.Maintenances[r.Set.Maintenances[k]]) {
+				r.renewalDates[part] = append(r.renewalDates[part], due.At)
+			}
+		}
+	}
+}
+
+// sinceRenewal returns the seconds since the last round that renews a part was due, at a date within the period of the
+// calendar. It is +Inf if the part is never renewed.
+func (r *Rule) sinceRenewal(part int, date float64) float64 {
+	dates := r.renewalDates[part]
+	if dates == nil {
+		return math.Inf(1)
+	}
+	if next, _ := slices.BinarySearch(dates, date); next > 0 {
+		return date - dates[next-1]
+	}
+	return date + r.Set.Calendar().Period - dates[len(dates)-1]
+}
+
+// renewalTime returns the seconds after which each renewed component of set has had its turn, or 0 if it has none. Until
+// then, the ages are only guesses, and rounds that should be under way are missing.
+func (p *Program) renewalTime(set *dynamics.Coupled) float64 {
+	interval := 0.0
+	for _, k := range set.Maintenances {
+		if m := &p.Sys.Maintenances[k]; p.Sys.Renewed(m) != nil {
+			interval = max(interval, m.Every)
+		}
+	}
+	return interval * (1 + p.MaintenanceLoad(set))
 }
 
 // Renews reports whether maintenance resets the age of some component of r.

@@ -91,3 +91,28 @@ func TestMissionOfRenewedMortal(t *testing.T) {
 		}
 	}
 }
+
+// TestStartAgesFollowSchedule checks that no life at the start of a warm-up is older than the last round, and that a
+// limit on events does not end the warm-up before the next round is over.
+func TestStartAgesFollowSchedule(t *testing.T) {
+	sys := simtest.Load(t, `component n[2] { fails every fixed(101h) no repair }
+		maintenance m { takes n every 100h for fixed(0.25h) renews }
+		system s = all of n`)
+	x := compiled(t, sys)
+	for seed := range uint64(20) {
+		x.Reset()
+		x.Stream.Start(seed, 0, 0)
+		x.StartSet(0)
+		timers := x.Modules[0].Timers // the two lives, and then the calendar
+		if end, due := min(timers[0].expiry, timers[1].expiry), timers[2].expiry; end < due+simtest.Hour-1 {
+			t.Errorf("a life ends after %g s, want at least an hour after the round that is due in %g s", end, due)
+		}
+	}
+	p := &Program{Subsystem: &Subsystem{Sys: sys, Effort: 1}}
+	if err := p.Build(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if got := p.WarmUps[0].Time / simtest.Hour; math.Abs(got-100.5) > 1e-6 {
+		t.Errorf("got a warm-up of %g h, want 100.5 h", got)
+	}
+}

@@ -182,31 +182,34 @@ func (x *Process) parkSet(set int) {
 // random ages.
 func (x *Process) StartSet(set int) {
 	modules := x.P.Pools.SetPools[set].Modules
-	for _, module := range modules {
-		x.startTimersAtRandomDate(module)
+	dates := make([]float64, len(modules))
+	for i, module := range modules {
+		dates[i] = x.startTimersAtRandomDate(module)
 	}
 	for _, a := range x.StartMembers {
 		if int(x.P.Modules[a.Module].Set) == set {
 			x.Assign(a)
 		}
 	}
-	x.StartAged(modules)
+	for i, module := range modules {
+		x.startAged(module, dates[i])
+	}
 }
 
 // StartAged gives each healthy component of some modules an age from the steady state that it would have by itself,
 // and redraws its timers. The time must be 0. No warm-up could do that: components with regular lives that start
-// together stay in step for thousands of lives.
+// together stay in step for thousands of lives. Maintenance calendars must be at their beginning.
 func (x *Process) StartAged(modules []int32) {
 	for _, module := range modules {
-		if x.P.HasAging && !x.Tables[x.Modules[module].Rule].onlyTimers() {
-			x.startAged(module)
-		}
+		x.startAged(module, 0)
 	}
 }
 
-func (x *Process) startAged(module int32) {
+// startAged is StartAged for a module whose maintenance calendar is at the given date. No component gets older than its
+// last renewal allows.
+func (x *Process) startAged(module int32, date float64) {
 	m := &x.Modules[module]
-	if len(m.Timers) == 0 {
+	if !x.P.HasAging || x.Tables[m.Rule].onlyTimers() || len(m.Timers) == 0 {
 		return
 	}
 	// A component has one timer for each failure mode, and they all share its age. So draw an age only when the loop
@@ -229,7 +232,7 @@ func (x *Process) startAged(module int32) {
 			if x.Keys != nil {
 				x.Stream.State = random.Mix(^x.Keys.Parts[part])
 			}
-			age = healthyAge.draw(&x.Stream)
+			age = min(healthyAge.draw(&x.Stream), x.Tables[m.Rule].sinceRenewal(int(part), date))
 		}
 		t.Age = age
 		t.remaining = drawAged(x.Details[m.State].Timers[i].Law, age, &x.Stream)
@@ -289,16 +292,17 @@ func (x *Process) StartTimers(module int32) {
 }
 
 // startTimersAtRandomDate is like StartTimers, but first moves the module to a random moment of its maintenance
-// calendar, if it has one. The module must be in its initial state.
-func (x *Process) startTimersAtRandomDate(module int32) {
+// calendar, if it has one. The module must be in its initial state. The result is that moment, in seconds since
+// the start of the calendar's period.
+func (x *Process) startTimersAtRandomDate(module int32) (at float64) {
 	m := &x.Modules[module]
 	set := x.Tables[m.Rule].Set
 	if !m.Timed || set == nil || set.Calendar().Dues == nil {
 		x.StartTimers(module)
-		return
+		return 0
 	}
 	period := set.Calendar().Period
-	at := x.Stream.Float64() * period
+	at = x.Stream.Float64() * period
 	joint, untilNextDate := set.StartAt(at)
 	if x.P.Weekly {
 		// The calendar's period need not be whole weeks. The same moment of the calendar then falls on a different
@@ -313,4 +317,5 @@ func (x *Process) startTimersAtRandomDate(module int32) {
 		m.Timers[len(m.Timers)-1].expiry = x.Now + untilNextDate // the calendar's timer is the last one
 		x.findNextExpiry()
 	}
+	return at
 }
