@@ -197,3 +197,46 @@ func TestRenewalRevealsNothing(t *testing.T) {
 		t.Errorf("got %s, want about 0.999", modeltest.Text(got))
 	}
 }
+
+// TestRenewedFleetWithFewEvents leaves too few events for the usual warm-up. A young fan fails once in an interval with the
+// probability CDF(interval), and is then down for 8 hours.
+func TestRenewedFleetWithFewEvents(t *testing.T) {
+	sys := simtest.Load(t, `
+		component fan[40] { fails every weibull(shape 3, scale 1000d) repair 8h }
+		maintenance swap { takes fan every 200d for 1h renews announced }
+		system s = all of fan`)
+	want := 40 * dist.Weibull{Shape: 3, Scale: 1000}.CDF(200) * 8 * hour / (200 * day)
+	opts := Options{Method: Plain, Runs: 100, Events: 100_000, Horizon: 200 * day, Seed: 1, Confidence: 0.999}
+	opts.Measures = []model.Measure{model.Unavailability}
+	s := newSimulation(sys, opts, []int{0})
+	chosen, _ := check(sys, &s.Options)
+	sub := s.subsystemsFor(t.Context(), chosen)[0]
+	sub.Effort = 1
+	if err := s.planSubsystem(t.Context(), sub); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.work(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := s.conclude(chosen).Results[0].Find(model.Unavailability); !contains(got.Bounds(), want) || got.High > 3*want {
+		t.Errorf("got %s, want %g", modeltest.Text(got), want)
+	}
+}
+
+// TestRoundsWithoutPause records a history in which some node is always in maintenance, and hardly any fails. The second
+// component shows that the episodes which are cut off lose no downtime.
+func TestRoundsWithoutPause(t *testing.T) {
+	sys := simtest.Load(t, `
+		component node { fails every weibull(shape 4, mean 1y) repair 2h }
+		pool db { 2 of node x 5  maintenance 02:00 for 6h rolling renews }
+		component site { fails every 20y repair fixed(10d) }
+		system s = db and site`)
+	h, err := Record(t.Context(), sys, nil, Options{Targets: []string{"s"}, Events: 100_000, Seed: 1, Confidence: 0.999})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, _ := h.Value("s", model.Unavailability)
+	if want := downShare(20*model.Year, 10*day); !contains(got, want) || got.High > 2*want {
+		t.Errorf("got %+v, want %g", got, want)
+	}
+}
