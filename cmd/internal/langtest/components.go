@@ -10,7 +10,11 @@ func (w *writer) component(n int, clauses ...any) string {
 	if n == 1 && w.uses("external") {
 		keyword = "external"
 	}
+	isRenewed := w.IntN(2) == 0 && w.uses("renewed component")
 	body := w.failures()
+	if isRenewed {
+		body = w.wearOut()
+	}
 	body += w.option("capacity %d rps", 40+w.IntN(80))
 	body += w.option("errors %s", w.percent(0.1, 3))
 	body += w.option("answers in %dms", 50+w.IntN(200))
@@ -21,7 +25,9 @@ func (w *writer) component(n int, clauses ...any) string {
 	if w.repeats == 1 && w.uses("crew of a failure") {
 		body += fmt.Sprintf("  fails %s repair %s by %s", w.often(), w.repair(), w.sharedCrew())
 	}
-	if w.IntN(2) == 0 && w.uses("maintenance of a component") {
+	if isRenewed {
+		body += " maintenance " + w.schedule() + " renews"
+	} else if w.IntN(2) == 0 && w.uses("maintenance of a component") {
 		body += " maintenance " + w.schedule()
 	}
 	if len(w.dependencies) > 0 && w.uses("start of a component") {
@@ -69,6 +75,15 @@ func (w *writer) failures() string {
 		return w.failure() + "  " + w.failure()
 	}
 	return w.failure()
+}
+
+// wearOut returns a failure mode whose rate depends on the age, so that renewals matter. It may be permanent.
+func (w *writer) wearOut() string {
+	shape := w.oneOf("0.7", "2", "4")
+	if w.IntN(3) == 0 {
+		return fmt.Sprintf("fails every weibull(shape %s, mean %s) no repair", shape, format(3*w.meanLife()))
+	}
+	return fmt.Sprintf("fails every weibull(shape %s, mean %s) repair %s", shape, format(w.meanLife()/2), w.repair())
 }
 
 // probability returns an availability without a repair time. Now and then it is 0.
@@ -176,7 +191,7 @@ func (w *writer) couplings() {
 		w.statement("common cause %s among %s", w.percent(3, 50), w.oneOf(w.hardware...))
 	}
 	if w.usesOften("maintenance", 2) {
-		w.statement("maintenance %s { takes %s %s }", w.newName("m"), w.someOf(2, w.hardware), w.schedule())
+		w.statement("maintenance %s { takes %s %s }", w.newName("m"), w.someOf(2, w.hardware), w.schedule()+w.option("renews"))
 	}
 }
 

@@ -25,7 +25,7 @@ var choices = map[string][]string{
 	"Availability.Kind": {"availability", "unavailability"},
 	"Component.Kind":    {"component", "domain"},
 	"Shift.Word":        {"during", "oncall"},
-	"Manner.Word":       {"anyway", "announced", "rolling"},
+	"Manner.Word":       {"anyway", "announced", "rolling", "renews"},
 	"Waiting.Mode":      {"cold", "warm"},
 	"Priority.Level":    {"high", "low"},
 	"Timing.Model":      {"asynchronous", "synchronous", "partial"},

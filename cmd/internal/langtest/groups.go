@@ -49,7 +49,7 @@ func (w *writer) healthCheck() string {
 func (w *writer) groupClauses() string {
 	text := w.option("fails together %s repair %s", w.often(), w.repair())
 	if w.uses("maintenance of a group") {
-		text += " maintenance " + w.schedule() + w.usually("rolling")
+		text += " maintenance " + w.schedule() + w.usually("rolling") + w.option("renews")
 	}
 	return text
 }

@@ -66,7 +66,7 @@ func (w *writer) service(depth int) string {
 	if w.room >= 2*w.repeats && w.IntN(3) == 0 {
 		body += " runs " + w.balanced(w.members) + w.option("tolerates %s", w.delay())
 		if w.uses("maintenance of a service") {
-			body += " maintenance " + w.schedule() + w.usually("rolling")
+			body += " maintenance " + w.schedule() + w.usually("rolling") + w.option("renews")
 		}
 		body += w.option("crew 1")
 	} else if depth > 1 && w.uses("replicas of a service") {

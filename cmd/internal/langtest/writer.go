@@ -34,10 +34,14 @@ type scope struct {
 	zones        string   // an array of failure domains, or ""
 }
 
-// draft returns the text of a model.
-func draft(r *rand.Rand, pace float64, withPods bool) string {
+// draft returns the text of a model. If some optional clauses are favored, it may use those, and hardly any other.
+func draft(r *rand.Rand, pace float64, withPods bool, favored ...string) string {
 	w := &writer{Rand: r, pace: pace, withPods: withPods, allowed: map[string]bool{}, repeats: 1}
 	w.richness = w.between(0.03, 0.3)
+	for _, clause := range favored {
+		w.allowed[clause] = true
+		w.richness = 0.02
+	}
 	w.room = minComponents + w.IntN(maxComponents-minComponents+1)
 	w.statement("mission %s", w.duration(10*day, 90*day))
 	w.failureDomains()
