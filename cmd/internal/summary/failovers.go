@@ -8,6 +8,7 @@ import (
 
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
+	"nines/cmd/internal/words/quantity"
 	"nines/model"
 )
 
@@ -120,6 +121,24 @@ func countUsers[T comparable](standby *model.Node, dependencies func(member int)
 		}
 	}
 	return users
+}
+
+// HasUnknownDowntime reports whether the yearly downtime in r is too imprecise to print. Its causes are then not shown
+// either, because a few outages may have decided their shares.
+func HasUnknownDowntime(r model.Result) bool {
+	downtime, _ := r.Find(model.Downtime)
+	return quantity.FormOf(downtime) == quantity.Unknown
+}
+
+// WithoutUnknownShares returns x, or a copy without causes if x divides a downtime that is too imprecise to print.
+func WithoutUnknownShares(x *model.Explanation) *model.Explanation {
+	if x.At > 0 || !HasUnknownDowntime(x.Result) {
+		return x
+	}
+	bare := *x
+	bare.Budget = nil
+	bare.Waits = nil
+	return &bare
 }
 
 // ShownCauses returns the causes of downtime in r as people get to read them; see JoinFailovers. sys may be nil.

@@ -80,7 +80,8 @@ func (e *evaluation) summarize(ctx context.Context, pending bool) *Summary {
 	if loss != nil {
 		toExplain = toExplain[1:]
 	}
-	isShown := loss != nil || text.Measure == model.Availability // the measure in the headline
+	dividesDowntime := text.Measure == model.Availability && !summary.HasUnknownDowntime(*e.shown)
+	isShown := loss != nil || dividesDowntime
 	loss = cmp.Or(loss, judge.OnDowntime(*e.shown))
 	s.Loss = summary.LossNoun(loss.Focus) + summary.CausesQualifier(loss)
 	s.Columns = "share"

@@ -12,6 +12,7 @@ import (
 
 	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/judge"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/typed"
 	"nines/dsl"
 	"nines/model"
@@ -216,6 +217,9 @@ func sharesByDeclaration(sys *model.System, results []model.Result) map[string][
 	}
 	all := map[string][]downtimeShare{}
 	for _, r := range results {
+		if summary.HasUnknownDowntime(r) {
+			continue
+		}
 		shares := map[string]float64{}
 		for _, cause := range r.Budget {
 			component := cause.Subject()

@@ -80,7 +80,7 @@ func (p *plot) explainVariant(ctx context.Context, v *variant) error {
 			return err
 		}
 	}
-	v.Explanation = &found[0]
+	v.Explanation = summary.WithoutUnknownShares(&found[0])
 	v.Results = []model.Result{found[0].Result}
 	v.Story, err = v.analysis.Story(ctx)
 	return err

@@ -21,6 +21,7 @@ func (r *Explained) ViewOf(x *model.Explanation) TargetView {
 	if summary.DescribesOnlyTheEnd(r.System, x) {
 		x = judge.WithoutSteadyState(x, r.Focuses[x.Target.Name])
 	}
+	x = summary.WithoutUnknownShares(x)
 	if focused := r.Focuses[x.Target.Name]; focused != nil && x.At > 0 {
 		x = focused.InImportanceOf(x)
 	}

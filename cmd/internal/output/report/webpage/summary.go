@@ -104,6 +104,7 @@ func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, op
 	switch {
 	case isFocused:
 		causes = v.focusPanel(s, x)
+	case summary.HasUnknownDowntime(service.Result):
 	case total.Value > 0 && len(service.Budget) > 0:
 		causes = v.downtimePanel(s, service.Result, v.Answer.ResultOf(service.Target.Name).ShownCauses())
 	case total.Value > 0 && x != nil && len(x.Budget) > 0: // only the explanation has the causes
