@@ -11,6 +11,7 @@ import (
 
 	"nines/cmd/internal/analyze/gate"
 	"nines/cmd/internal/input/load"
+	"nines/cmd/internal/words/lists"
 	"nines/model"
 	"nines/model/modeltest"
 )
@@ -144,15 +145,18 @@ func TestPatternsInUsedFiles(t *testing.T) {
 		use "lib.nines" as b { p = %s }
 		domain zone[2] { fails every 2y repair 2h }
 		component pod { never fails }
-		service s { runs pod x 2 in zone  needs b.s }
+		service s { runs pod x 2 in zone  needs a.s or b.s }
 		require a.s.downtime <= 3.5h/y
 		require %s`
 	const db = "component db { fails every 90d repair 1h }\n"
-	for _, c := range []struct{ lib, first, second, requirement string }{
-		{"param p = 1y component c { fails every weibull(shape 3, mean p) repair 1d  fails every 60d repair 3m } service s { needs c }",
-			"40y", "4y", "b.s.downtime <= 3.5h/y"},
-		{db + "param p = 1% service r { needs db } service s { needs r hits p, db hits 50% }", "1%", "50%", "b.s.downtime <= 3.5h/y"},
-		{"param p = 1h component db { fails every 1y repair p } service s { needs db }", "1h", "1h", "s survives any zone"},
+	for _, c := range []struct {
+		lib, first, second, requirement string
+		ofFirst                         model.Status // One edit of the shares serves both uses.
+	}{
+		{"param p = 1y component c { fails every weibull(shape 3, scale p) repair 1d  fails every 60d repair 3m } service s { needs c }",
+			"40y", "4y", "b.s.downtime <= 3.5h/y", model.Pass},
+		{db + "param p = 1% service r { needs db } service s { needs r hits p, db hits 50% }", "1%", "50%", "b.s.downtime <= 3.5h/y", model.Undecided},
+		{"param p = 1h component db { fails every 1y repair p } service s { needs db }", "1h", "1h", "s survives any zone", model.Pass},
 	} {
 		folder := t.TempDir()
 		for name, text := range map[string]string{"lib.nines": c.lib, "main.nines": fmt.Sprintf(main, c.first, c.second, c.requirement)} {
@@ -161,7 +165,7 @@ func TestPatternsInUsedFiles(t *testing.T) {
 			}
 		}
 		checked, err := analyzerOf(t, filepath.Join(folder, "main.nines"), "").Check(t.Context(), CheckOptions{})
-		if err != nil || checked.Verdicts[0].Status == model.Fail || checked.Verdicts[1].Status != model.Undecided {
+		if err != nil || checked.Verdicts[0].Status != c.ofFirst || checked.Verdicts[1].Status != model.Undecided {
 			t.Errorf("%s: got %+v and %v", c.lib, checked, err)
 		}
 	}
@@ -184,6 +188,10 @@ func TestHangsOfAgingComponents(t *testing.T) {
 	isShorterHang := func(fix model.Improvement) bool { return fix.Subject.Name == "s.pod" && fix.Subject.Detail == "hang" }
 	if !slices.ContainsFunc(listedFixes(x), isShorterHang) {
 		t.Errorf("got the fixes %s", describeFixes(x))
+	}
+	replicas := lists.Filter(analyzerOf(t, load.Stdin, aging).System.Parts, func(p model.Part) bool { return p.Template == "pod" })
+	if len(replicas) != 3 {
+		t.Errorf("got %d replicas", len(replicas))
 	}
 	want, _ := adviceOf(t, analyzerOf(t, load.Stdin, plain), true).Find(model.Unavailability)
 	if got, _ := x.Find(model.Unavailability); math.Abs(got.Value/want.Value-1) > 1e-3 {

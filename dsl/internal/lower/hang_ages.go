@@ -65,7 +65,7 @@ func (l *Graph) moveRandomHangs(part int) {
 	around := model.NewPart(name.String(), hangs...)
 	around.Kind = model.Domain
 	around.IsComponent = true
-	around.Template = p.Template
+	around.Template = model.Name{Declared: p.Template, Label: name.Label}.String() // It is no replica.
 	around.Title = l.sys.PartEvent(part).Title
 	around.Group = p.Group
 	around.Owner = p.Owner
@@ -90,6 +90,14 @@ func (l *Graph) boundRenewals(part int) {
 		p.Modes[i].Every = dist.Exponential{MeanTime: m.Every.Mean()}
 	}
 	p.Automaton = model.NewAutomaton(p.Modes)
+}
+
+// nameOf returns the name of the declaration that has the failures of p.
+func nameOf(p *model.Part) string {
+	if p.HoldsHangs() {
+		return model.ParseName(p.Template).Declared
+	}
+	return p.Template
 }
 
 // leafIn returns the first leaf that a part takes down, or model.None.

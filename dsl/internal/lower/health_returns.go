@@ -150,7 +150,7 @@ func (l *Graph) noteUnappliedReturns(d watchedPart, w watcher) {
 	default:
 		return
 	}
-	l.ReportAt("N342", cmp.Or(rise, l.detectionPos(w)), format, p.Template).
+	l.ReportAt("N342", cmp.Or(rise, l.detectionPos(w)), format, nameOf(p)).
 		Related(failurePos(p), "the failure").
 		Help(withoutOthers).Approximates = deviations != nil
 }

@@ -219,7 +219,7 @@ func (l *Graph) noteLateWatchers(
 		}
 		l.ReportAt("N342", l.detectionPos(w),
 			"Results are too pessimistic, because this group %s of `%s`: it gets the slowest detection among %s.",
-			effect, p.Template, others).
+			effect, nameOf(p), others).
 			Related(failurePos(p), "the failure").
 			Help(withoutOthers).Approximates = true
 

@@ -71,7 +71,11 @@ func Deciding(src *dsl.Source, sys *model.System) (kinds []dsl.Rereading) {
 		kind := dsl.Rereading{Reading: *row.effect.Decides}
 		found := f.appendFound(nil, pattern)
 		for _, r := range found {
-			kind.Edits = append(kind.Edits, r.Edits)
+			if r.Change != nil {
+				kind.Changes = append(kind.Changes, r.Change)
+			} else {
+				kind.Edits = append(kind.Edits, r.Edits)
+			}
 		}
 		if found != nil {
 			kind.At = f.firstBelow(found)

@@ -61,13 +61,13 @@ func (f *finder) extend(n syntax.Node, words string) model.Edit {
 	return e
 }
 
-// redeclare returns an edit that replaces the keyword and some names of c by head. Its other names keep their meaning.
-func (f *finder) redeclare(c *syntax.Component, head string, replaced ...string) model.Edit {
+// redeclare returns an edit that replaces the keyword and one name of c by head. Its other names keep their meaning.
+func (f *finder) redeclare(c *syntax.Component, name, head string) model.Edit {
 	names := namesOf(c)
 	last := names[len(names)-1]
 	text := ""
 	for _, other := range names {
-		if !slices.Contains(replaced, other.Text) {
+		if other.Text != name {
 			text += f.typed(keywordOf(c, c.Name)) + other.Text + f.typed(restOf(c, last)) + "\n"
 		}
 	}

@@ -153,7 +153,7 @@ func (f *finder) separateClusters() {
 		}
 		name := lastName(c.Part)
 		array := fmt.Sprintf("component %s[%s]%s", name, syntax.Written(c.Size), f.typed(restOf(c, c.Size)))
-		edits := []model.Edit{f.redeclare(component, array, name)}
+		edits := []model.Edit{f.redeclare(component, name, array)}
 		for _, other := range same {
 			edits = append(edits, replace(other, syntax.Written(other.K)+" of "+name))
 		}

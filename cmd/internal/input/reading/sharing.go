@@ -77,7 +77,7 @@ func (f *finder) shareAmong(copies *syntax.Members, ref *syntax.Ref) {
 		if s.Size != nil {
 			size = "[" + syntax.Written(s.Size) + "]"
 		}
-		edit = f.redeclare(s, "external "+name, name)
+		edit = f.redeclare(s, name, "external "+name)
 		copied.action = fmt.Sprintf("declare it as `external %s%s { ... }`", name, size)
 	case *syntax.Service:
 		edit = after(s, "\nsystem shared-"+name+" = "+name+"\n")
@@ -271,7 +271,7 @@ func (f *finder) sharedNeed() {
 			if !ok || syntax.Typed(c) != "component" || len(f.parts[name]) != 1 || size < 2 || references(f.statements, name) > 1 {
 				continue
 			}
-			f.add(array.Name, f.redeclare(c, fmt.Sprintf("component %s[%d]", name, size), name)).
+			f.add(array.Name, f.redeclare(c, name, fmt.Sprintf("component %s[%d]", name, size))).
 				means("All %d of `%s` share one `%s`.", size, array.Name.Text, name).
 				otherwise("If each has its own").
 				help("For one each, declare `%s[%d]`.", name, size).
