@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/quantity"
@@ -94,10 +95,15 @@ func SpareHint(sys *model.System, cause model.Cost) string {
 // RenewalHint returns the sentences that suggest a scheduled replacement, if the largest cause that a plan leaves is the
 // wear-out of a component that has none. It is otherwise "".
 func RenewalHint(sys *model.System, plan *model.Plan) string {
-	if plan.Reached || plan.Left == nil {
+	if sys == nil || plan.Reached || plan.Left == nil {
 		return ""
 	}
 	part := partOf(sys, plan.Left[0])
+	for i := 0; part == nil && i < len(sys.Parts); i++ { // The plan may have replaced the component by its replicas.
+		if strings.HasSuffix("."+model.Unindexed(plan.Left[0].Subject()), "."+sys.Parts[i].Template) {
+			part = &sys.Parts[i]
+		}
+	}
 	isRenewed := func(m model.Maintenance) bool {
 		return slices.ContainsFunc(sys.Renewed(&m), func(i int) bool { return &sys.Parts[i] == part })
 	}
