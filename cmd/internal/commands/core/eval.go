@@ -68,7 +68,7 @@ eval exits with 0 even if a requirement is missed. Use nines check in CI.`,
 	flags.Var(&f.method, "method", "`METHOD`: auto, exact (leave out other values), or approximate (never simulate)")
 	flags.BoolVar(&f.verify, "verify", false, "cross-check the results by simulation, and exit with 1 if they disagree")
 	flags.Var(&f.until, "until",
-		"when simulating, go on until each confidence interval is within `P` of its value, such as 1%")
+		"when simulating, go on until each main confidence interval is within `P` of its value, such as 1%")
 	flags.Uint64Var(&f.seed, "seed", 1, "seed `N` for the random numbers")
 	flags.BoolVar(&f.each, "each", false, "list every cause of downtime instead of grouping similar ones")
 	flags.BoolVar(&f.ranges, "ranges", false, "show the likely range from params with ranges, even if that is slow")

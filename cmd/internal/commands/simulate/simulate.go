@@ -56,7 +56,7 @@ func newSimulateFlags(c *cobra.Command) *simulateFlags {
 	f.ModelFlags.Bind(c)
 	flags := c.Flags()
 	flags.BoolVar(&f.All, "all", false, cli.AllUsage)
-	flags.Var(&f.until, "until", "stop when each confidence interval is within `P` of its value, such as 1%")
+	flags.Var(&f.until, "until", "stop when each main confidence interval is within `P` of its value, such as 1%")
 	flags.IntVar(&f.runs, "runs", 0, "stop after `N` runs")
 	flags.Var(&f.time, "time", "stop after `T` of real time, such as 30s")
 	flags.Var(&f.horizon, "horizon", "length `T` of each simulated run for long-run averages")
