@@ -85,11 +85,12 @@ func TestOptionalIsCorrected(t *testing.T) {
 		settledUpdate(t, editedModel(t, stored, "needs out", "needs out hits 5%"), now, "needs out hits 5%", "!now has")
 
 		now = callingOut(platform, "web", smtp)
-		stored = draft.New(now)
+		current := draft.New(now)
+		stored = current
 		if platform.Counts() {
 			stored = editedModel(t, stored, "; optional smtp", "")
 		}
-		if updated := settledUpdate(t, stored, now, "!by hand"); string(updated) != string(stored) {
+		if updated := settledUpdate(t, stored, now, "!by hand"); string(updated) != string(current) {
 			t.Errorf("a draft that is right becomes\n%s", updated)
 		}
 		settledUpdate(t, editedModel(t, stored, "optional smtp", "needs smtp"), now, "needs smtp", "!by hand")

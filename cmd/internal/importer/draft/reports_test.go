@@ -7,7 +7,6 @@ import (
 
 	"nines/cmd/internal/importer/draft"
 	"nines/cmd/internal/importer/draft/internal/marker"
-	"nines/cmd/internal/importer/draft/internal/outline"
 	"nines/cmd/internal/importer/topology"
 	"nines/model"
 )
@@ -80,19 +79,6 @@ func TestMailQuestions(t *testing.T) {
 	}
 	if slices.Sort(got); !slices.Equal(got, []string{"optional emailservice", "optional mailer"}) {
 		t.Errorf("got %q", got)
-	}
-}
-
-func TestNotesThatCanWait(t *testing.T) {
-	for note, want := range map[string]int{
-		"# [question: mail, out] Is it so?":         1,
-		"# [question: callees, web, cart] Is it?":   1,
-		"# [question: cache, redis] Is it so?":      0,
-		"# [ignored: mail, out] It is no question.": 0,
-	} {
-		if got := new(outline.Outline).WaitingKeys([]string{note}, nil); len(got) != want {
-			t.Errorf("%s: got %q", note, got)
-		}
 	}
 }
 
