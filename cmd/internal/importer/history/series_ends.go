@@ -64,8 +64,9 @@ type endColumn struct {
 	ends        []*countEnd // by row, in the order of the table; nil for an empty cell
 }
 
-// endColumnsOf returns the columns of a table that may hold ends, with the likeliest first.
-func endColumnsOf(cells *table.Row) []endColumn {
+// endColumnsOf returns the columns of a table that may hold ends, with the likeliest first. isChosen says that the user
+// has named one.
+func endColumnsOf(cells *table.Row, isChosen bool) []endColumn {
 	header, _ := cells.All()
 	known := cells.Indexes("end")
 	var likely, doubtful []endColumn
@@ -74,7 +75,7 @@ func endColumnsOf(cells *table.Row) []endColumn {
 		c := endColumn{
 			name:        header[i],
 			index:       i,
-			isCalledEnd: isKnown && slices.Contains(table.Words(header[i]), "end"),
+			isCalledEnd: isKnown && (isChosen || slices.Contains(table.Words(header[i]), "end")),
 			isDoubtful:  !isKnown && !beginsWithEndName(header[i]),
 		}
 		if c.isDoubtful {
@@ -89,7 +90,7 @@ func endColumnsOf(cells *table.Row) []endColumn {
 // addEnds adds the cells of a row to r.endColumns.
 func (r *seriesReader) addEnds(cells *table.Row) {
 	if len(r.counts) == 0 {
-		r.endColumns = endColumnsOf(cells)
+		r.endColumns = endColumnsOf(cells, r.options.Columns["end"] != "")
 	}
 	_, texts := cells.All()
 	for k := range r.endColumns {
@@ -153,15 +154,18 @@ func (r *seriesReader) numbersAreTimes(c endColumn) bool {
 	return sum > 0 && (shortest == longest || size <= mostOverlap*(last-first))
 }
 
-// dropDoubtfulEnds ignores a doubtful column with a warning, unless half of its rows end where the next one begins.
-func (r *seriesReader) dropDoubtfulEnds() {
+// reviewDoubtfulEnds asks about a doubtful column, unless half of its rows end where the next one begins. It only warns of
+// one that is not named like an end, and repeats the starts as closely as an imprecise clock does, and then ignores it.
+func (r *seriesReader) reviewDoubtfulEnds() {
 	if r.endColumn == nil || !r.endColumn.isDoubtful {
 		return
 	}
 	tick := r.inclusiveTick()
 	var apart *countEnd // the first one
 	lead := 0           // of the rows that meet the next over the others
+	mayBeEnds := slices.Contains(table.Words(r.endColumn.name), "end")
 	for i, w := range r.counts[:len(r.counts)-1] {
+		mayBeEnds = mayBeEnds || w.end != nil && !isJitter(w.end.time.Sub(w.time).Abs(), r.counts[i+1].time.Sub(w.time))
 		switch {
 		case w.end == nil:
 		case isJitter(r.counts[i+1].time.Sub(w.end.time.Add(tick)).Abs(), w.end.time.Add(tick).Sub(w.time)):
@@ -174,7 +178,13 @@ func (r *seriesReader) dropDoubtfulEnds() {
 	if lead >= 0 {
 		return
 	}
-	r.Report(model.Warning, "W150", apart.at, "If the rows end at these times, name the column `end`. Otherwise delete it.",
+	help := "If the rows end at these times, add " + quote(ColumnFlag("end", r.header, r.endColumn.index)) +
+		", or rename the column to `end`. Otherwise delete it."
+	if mayBeEnds {
+		r.invalid(apart.at, help, "The column %s may or may not hold the ends of the rows.", quote(r.endColumn.name))
+		return
+	}
+	r.Report(model.Warning, "W150", apart.at, help,
 		"Each row lasts until the next one, although the column %s may hold its end.", quote(r.endColumn.name))
 	r.endColumn = nil
 	for i := range r.counts {

@@ -182,7 +182,8 @@ func TestMeasurementsAreNoEnds(t *testing.T) {
 	}
 }
 
-// Times under a name that could be the end of anything are ends only if the rows meet. Otherwise they get a warning.
+// Times under a name that could be the end of anything are ends only if the rows meet. Otherwise nines asks,
+// unless they only repeat the starts. A chosen column always gives the ends.
 func TestDoubtfulEnds(t *testing.T) {
 	for _, c := range []struct {
 		name          string
@@ -194,9 +195,11 @@ func TestDoubtfulEnds(t *testing.T) {
 		{"slot_end", 9, 3, 4, ""},
 		{"finished_at", 3, 3, 3, ""},
 		{"completed_at", 3, 3, 3, ""},
-		{"slot_end", 3, 3, 10, "W150"},
-		{"query_finished", 3, 10, 10, "W150"},
-		{"query_finished", 300, 300, 10, "W150"},
+		{"slot_end", 3, 3, 0, "E154"},
+		{"slot_end", 1, 1, 0, "E154"},
+		{"query_finished", 1, 1, 10, "W150"},
+		{"query_finished", 3, 10, 0, "E154"},
+		{"query_finished", 300, 300, 0, "E154"},
 		{"end_ts", 3, 3, 3, ""},
 		{"period_end_time", 3, 3, 3, ""},
 		{"window_end_utc", 3, 3, 3, ""},
@@ -205,7 +208,7 @@ func TestDoubtfulEnds(t *testing.T) {
 		{"end_ms", 3, 3, 3, ""},
 		{"End (CET)", 3, 3, 3, ""},
 		{"EndTimeUnixNano", 3, 3, 3, ""},
-		{"query_end_time", 3, 3, 10, "W150"},
+		{"query_end_time", 3, 3, 0, "E154"},
 		{"to", 300, 300, 0, "E154"},
 	} {
 		text := countTable(c.name+",total,failed", 0, 5, func(k, start int) string {
@@ -217,6 +220,10 @@ func TestDoubtfulEnds(t *testing.T) {
 		s, problems := ReadSeries("sli.csv", text, Reading{})
 		if (problems == nil) != (c.code == "") || problems != nil && problems[0].Code != c.code || s != nil && s.Samples[0].End != c.want {
 			t.Errorf("%+v gives %+v %v", c, s, problems)
+		}
+		s, problems = ReadSeries("sli.csv", text, Reading{Columns: map[string]string{"end": c.name}})
+		if c.length <= 3 && (problems != nil || s.Samples[0].End != float64(c.first)) {
+			t.Errorf("%+v gives %+v %v if the column is chosen", c, s, problems)
 		}
 	}
 }
@@ -248,34 +255,35 @@ func TestRunningTotals(t *testing.T) {
 	}
 }
 
-// Only counts that no rising load explains are refused, and a column of ends makes nines read them.
+// Counts that may be running totals are refused, with or without ends, until the user chooses their column.
 func TestRefusedRunningTotals(t *testing.T) {
-	for name, c := range map[string]struct {
-		failed func(k int) int
-		code   string
-	}{
-		"counter after an outage": {func(k int) int { return 70 * min(k, 3) }, "E154"},
-		"steady growth":           {func(k int) int { return 5 + 2*k }, "W150"},
-		"load beyond a capacity":  {func(k int) int { return 100 * max(k-20, 0) }, "W150"},
-		"one failing probe":       {func(int) int { return 1 }, "W150"},
+	for name, failed := range map[string]func(k int) int{
+		"counter after an outage": func(k int) int { return 70 * min(k, 3) },
+		"steady growth":           func(k int) int { return 5 + 2*k },
+		"load beyond a capacity":  func(k int) int { return 100 * max(k-20, 0) },
+		"one failing probe":       func(int) int { return 1 },
 	} {
-		for end, want := range map[string]string{"other": c.code, "end": "W150"} {
-			text := countTable("total,failed,"+end, 0, 30, func(k, start int) string {
-				return fmt.Sprint(100*(k+1), ",", c.failed(k), ",", start+10)
+		for _, end := range []string{"other", "end"} {
+			text := countTable("requests,failed,"+end, 0, 30, func(k, start int) string {
+				return fmt.Sprint(100*(k+1), ",", failed(k), ",", start+10)
 			})
 			s, problems := ReadSeries("sli.csv", text, Reading{})
-			if len(problems) != 1 || problems[0].Code != want || (s == nil) != (want == "E154") {
-				t.Errorf("%s, with the column %s: got %v, want %s", name, end, problems, want)
+			if s != nil || len(problems) != 1 || !strings.Contains(problems[0].Help, "`--column total=requests`") {
+				t.Errorf("%s, with the column %s: got %v", name, end, problems)
+			}
+			s, problems = ReadSeries("sli.csv", text, Reading{Columns: map[string]string{Total: "requests"}})
+			if problems != nil || s.Samples[29].Requests != 3000 {
+				t.Errorf("%s, with the column %s and confirmed: got %v", name, end, problems)
 			}
 		}
 	}
 }
 
-// The counters of a quiet service stand still in most rows. Steady counts and a load that rises in steps get no warning.
+// The counters of a quiet service stand still in most rows. Steady counts and a load that rises in steps are not refused.
 func TestQuietRunningTotals(t *testing.T) {
 	for _, c := range []struct {
-		counts   func(k int) (total, failed int)
-		warnings int
+		counts func(k int) (total, failed int)
+		errors int
 	}{
 		{func(k int) (int, int) { return 1000 + 40*(k/3), 2 + 40*(k/30) }, 1},
 		{func(k int) (int, int) { return 1000 + k/10, 2 }, 1},
@@ -288,8 +296,8 @@ func TestQuietRunningTotals(t *testing.T) {
 			total, failed := c.counts(k)
 			return fmt.Sprint(total, ",", failed)
 		})
-		if s, problems := ReadSeries("sli.csv", text, Reading{}); s == nil || len(problems) != c.warnings {
-			t.Errorf("%s\ngot %v, want %d warnings", text, problems, c.warnings)
+		if s, problems := ReadSeries("sli.csv", text, Reading{}); (s == nil) != (c.errors > 0) || len(problems) != c.errors {
+			t.Errorf("%s\ngot %v, want %d errors", text, problems, c.errors)
 		}
 	}
 }

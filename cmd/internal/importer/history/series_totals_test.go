@@ -16,20 +16,20 @@ func TestLimitsOfRunningTotals(t *testing.T) {
 	}
 	for rows, want := range map[string]string{
 		rising(3, 1):                     "",
-		rising(4, 1):                     "W150",
+		rising(4, 1):                     "E154",
 		rising(3, 1) + " 300,1":          "",
-		rising(3, 1) + " 0,0 400,1":      "W150",
+		rising(3, 1) + " 0,0 400,1":      "E154",
 		rising(3, 2) + " 400,1":          "",
-		rising(3, 1) + " 400,111":        "W150",
+		rising(3, 1) + " 400,111":        "E154",
 		rising(3, 1) + " 400,112":        "",
 		rising(3, 0) + " 400,1":          "",
 		rising(9, 1) + " 50,0":           "",
-		rising(10, 1) + " 50,0":          "W150",
-		"10,1" + rising(10, 2):           "W150",
+		rising(10, 1) + " 50,0":          "E154",
+		"10,1" + rising(10, 2):           "E154",
 		"10,1" + rising(11, 2):           "E154",
 		"10,0" + rising(11, 2):           "E154",
 		"10,1 20,2 30,3 40,4":            "",
-		"10,1 20,1 40,2 60,3 80,4 100,5": "W150",
+		"10,1 20,1 40,2 60,3 80,4 100,5": "E154",
 	} {
 		cells := strings.Fields(rows)
 		text := countTable("total,failed", 0, len(cells), func(k, _ int) string { return cells[k] })
