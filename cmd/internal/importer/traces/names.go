@@ -189,6 +189,7 @@ func (r *decoder) resolveNames(at model.Pos) {
 		c.resolved = sum
 		sum.direct = sum.direct || c.direct
 		sum.serverTraced = sum.serverTraced || c.serverTraced
+		sum.storeTitle = cmp.Or(sum.storeTitle, c.storeTitle)
 		sum.byClient.add(c.byClient)
 		sum.byServer.add(c.byServer)
 		sum.madeBy = c.madeBy.withAll(sum.madeBy)

@@ -164,6 +164,9 @@ type spanStore struct {
 
 	peers map[string]*peerName // by the result of foldHost
 
+	sidecars    map[int32]bool   // by the index in names: its spans come from a proxy of Istio
+	storeTitles map[int32]string // by the index in names: the result of storeTitle for a peer
+
 	// By ID: a hash of the operation of each root span that sends. A spanRecord has no room for it.
 	rootOperations map[uint64]int32
 
@@ -259,6 +262,7 @@ func (s *spanStore) add(service int32, x *span) {
 	if destination := behindWaypoint(x); destination != "" {
 		service = s.intern(destination)
 	}
+	s.noteSidecar(service, x)
 	parent := s.hashID(x.TraceID, x.parentID())
 	var tag map[string]string
 	if x.Tags != nil {
@@ -316,6 +320,12 @@ func (s *spanStore) add(service int32, x *span) {
 	}
 	if peer != "" && record.kind.sends() {
 		record.label = s.internPeer(peer, isInURL)
+		if _, isKnown := s.storeTitles[record.label]; record.toStore && !isKnown {
+			if s.storeTitles == nil {
+				s.storeTitles = map[int32]string{}
+			}
+			s.storeTitles[record.label] = storeTitle(system, system != tag["messaging.system"])
+		}
 	}
 	s.count++
 	list := &s.shards[shardOf(record.id)]
@@ -521,6 +531,9 @@ func (s *spanStore) countUnanswered(r *decoder, at model.Pos, answered map[uint6
 		} else if service != "" && service != peer {
 			c := r.callBetween(at, service, cmp.Or(callee, peer))
 			c.toStore = c.toStore || x.toStore
+			if x.toStore {
+				c.storeTitle = cmp.Or(c.storeTitle, s.storeTitles[x.label])
+			}
 			c.countSpan(x.failed)
 			if x.kind != producer {
 				c.direct = true
