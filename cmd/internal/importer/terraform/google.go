@@ -72,6 +72,7 @@ func google() *provider {
 		},
 		forwards: []link{
 			{types: "google_compute_global_forwarding_rule google_compute_forwarding_rule", to: "target backend_service"},
+			{types: "google_compute_global_forwarding_rule google_compute_forwarding_rule", from: "ip_address"},
 			{
 				types: `google_compute_target_http_proxy google_compute_target_https_proxy
 					google_compute_region_target_http_proxy google_compute_region_target_https_proxy`,
