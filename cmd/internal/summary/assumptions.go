@@ -89,7 +89,7 @@ func Premise(fix model.Improvement) string {
 		}
 	case model.AddCheck:
 		if fix.Settings() != nil {
-			return "that the new probes notice every hung pod within 30 s"
+			return "that the new probes allow for the time to start and notice every hung pod within 30 s"
 		}
 		return "that a health check every 10 s notices every failed replica"
 	case model.AddDomain, model.AddSite:

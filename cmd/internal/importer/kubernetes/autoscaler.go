@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"strconv"
 )
 
 // replicaOverrides returns the number of instances of each workload that an Argo Rollout or an autoscaler controls, by
@@ -54,9 +55,19 @@ func (d *decoder) replicaOverrides() map[int]countSetting {
 // minimumFields names the field with the lowest number of replicas in each kind of autoscaler.
 var minimumFields = map[string]string{"HorizontalPodAutoscaler": "minReplicas", "ScaledObject": "minReplicaCount"}
 
+// maximumFields names the field that limits each of the minimumFields.
+var maximumFields = map[string]string{"minReplicas": "maxReplicas", "minReplicaCount": "maxReplicaCount"}
+
 // countIn returns the number of pods in a field of the spec of o, but at least 1.
 func (o object) countIn(field string) countSetting {
-	return countSetting{field: field, file: o.Pos().File, value: max(1, o.Get("spec", field).Int(1))}
+	count := countSetting{field: field, file: o.Pos().File, value: max(1, o.Get("spec", field).Int(1))}
+	if limitField := maximumFields[field]; limitField != "" {
+		if limit, err := strconv.Atoi(o.Get("spec", limitField).Text()); err == nil {
+			count.limitField = limitField
+			count.limit = limit
+		}
+	}
+	return count
 }
 
 // targetOf returns the object that a field of the spec of o refers to, or else asks about o.

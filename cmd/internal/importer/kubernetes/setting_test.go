@@ -86,7 +86,10 @@ func TestSettingsMatchEdits(t *testing.T) {
 		{pods("", "", liveness), "a readinessProbe", liveness, liveness + readiness},
 		{pods("", "", ""), "a readinessProbe and a livenessProbe", "name: main", liveness + readiness + "name: main"},
 		{pods("strategy: {type: Recreate},", "", ""), "strategy.type: RollingUpdate", "Recreate", "RollingUpdate"},
-		{pods("replicas: 2,", volume+spread, "") + claim, "accessModes: [ReadWriteMany] on the claim c", "Once", "Many"},
+		{pods("replicas: 2,", volume+spread, "") + claim, "accessModes: [ReadWriteMany] on a new claim (copy the data of c to it)",
+			"Once", "Many"},
+		{pods("replicas: 2, strategy: {type: Recreate},", "", hostPort), "strategy.type: RollingUpdate with maxSurge: 0 and maxUnavailable: 1",
+			"Recreate", "RollingUpdate, rollingUpdate: {maxSurge: 0, maxUnavailable: 1}"},
 	} {
 		s, _ := serviceIn(t, c.manifests, "a")
 		edited, _ := serviceIn(t, strings.Replace(c.manifests, c.old, c.new, 1), "a")
@@ -96,6 +99,53 @@ func TestSettingsMatchEdits(t *testing.T) {
 			t.Errorf("%s\nhas no setting %q", c.manifests, c.text)
 		} else if got := effect(s.With(settings[i])); got != effect(edited) || got == effect(s) {
 			t.Errorf("%s\n%q turns %sinto %swant %s", c.manifests, c.text, effect(s), got, effect(edited))
+		}
+	}
+}
+
+const hostPort = "ports: [{containerPort: 80, hostPort: 80}],"
+
+// A setting is offered only if the scheduler can place the pods that it needs, and the API accepts it.
+func TestSettingsWorkOnACluster(t *testing.T) {
+	const (
+		one, three = "replicas: 1, strategy: {type: Recreate},", "replicas: 3, strategy: {type: Recreate},"
+		onNode     = "nodeSelector: {kubernetes.io/hostname: n},"
+		inZone     = "nodeSelector: {topology.kubernetes.io/zone: z},"
+		rolling    = "strategy.type: RollingUpdate"
+		singly     = rolling + " with maxSurge: 0 and maxUnavailable: 1"
+	)
+	apart := func(label, app string) string {
+		return "affinity: {podAntiAffinity: {" + required + ": [{topologyKey: " + label + ", labelSelector: {matchLabels: {app: " + app + "}}}]}},"
+	}
+	pods := func(spec, pod, container string) string { return manifest("Deployment", "a", spec, pod, container) }
+	scaled := func(kind, limits string) string {
+		return pods("", "", "") + "--- {kind: " + kind + ", metadata: {name: a}, spec: {scaleTargetRef: {name: a}, " + limits + "}}\n"
+	}
+	for name, c := range map[string]struct{ manifests, want string }{
+		"free":                   {pods(one, "", ""), "replicas: 2; " + rolling},
+		"pinned":                 {pods(one, onNode, ""), "replicas: 2; " + rolling},
+		"apart from others":      {pods(one, onNode+apart(hostLabel, "b"), ""), "replicas: 2; " + rolling},
+		"host port":              {pods(one, "", hostPort), "replicas: 2"},
+		"host ports":             {pods(three, "", hostPort), "replicas: 4; " + singly},
+		"one in each zone":       {pods(three, apart(zoneLabels[0], "a"), ""), "replicas: 4; " + singly},
+		"one on each node":       {pods(one, inZone+apart(hostLabel, "a"), ""), "replicas: 2"},
+		"fills its node":         {pods(one, onNode, hostPort), ""},
+		"network of its node":    {pods(one, onNode+"hostNetwork: true,", "ports: [{containerPort: 80}],"), ""},
+		"fills its zone":         {pods(one, inZone+apart(zoneLabels[0], "a"), ""), ""},
+		"OpenShift":              {manifest("DeploymentConfig", "a", one, "", ""), "replicas: 2"},
+		"autoscaler with room":   {scaled("HorizontalPodAutoscaler", "maxReplicas: 2"), "minReplicas: 2"},
+		"autoscaler at its most": {scaled("HorizontalPodAutoscaler", "maxReplicas: 1"), "minReplicas: 2 and maxReplicas: 2"},
+		"KEDA":                   {scaled("ScaledObject", "maxReplicaCount: 1"), "minReplicaCount: 2 and maxReplicaCount: 2"},
+	} {
+		s, _ := serviceIn(t, c.manifests, "a")
+		var got []string
+		for _, setting := range append([]*topology.Setting{s.Setting}, s.Remedies...) {
+			if setting != nil && (setting.Change == model.OneMore || setting.Change == model.NoDowntime) {
+				got = append(got, setting.Text)
+			}
+		}
+		if strings.Join(got, "; ") != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
 }
