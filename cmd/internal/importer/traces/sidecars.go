@@ -2,6 +2,7 @@ package traces
 
 import (
 	"bytes"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -31,24 +32,44 @@ func (s *spanStore) noteSidecar(service int32, x *span) {
 	}
 }
 
-// joinSidecars gives each sidecar the name of its application, if that sends spans too. It reports whether there is one.
-func (s *spanStore) joinSidecars() (hasJoined bool) {
+// joinSidecars gives each sidecar the name of its application, if that sends spans too. It returns their former names.
+// A name alone does not show the application, because other namespaces can have it too.
+func (s *spanStore) joinSidecars() (joined []string) {
 	if s.sidecars == nil {
-		return false
+		return nil
 	}
-	isSidecar := map[string]bool{}
-	applications := map[string][]string{} // the identities with each name
-	isSeen := make([]bool, len(s.names))
+	s.sortByID()
+	isSidecar, isApplication := map[string]bool{}, map[string]bool{} // by identity
+	sidecarsOf := map[string][]string{}                              // by the identity of an application
+	pair := func(sidecar, application *spanRecord) {
+		id, own := s.names[sidecar.service], s.names[application.service]
+		name, _ := splitIdentity(own)
+		if strings.HasPrefix(id, name+".") && !slices.Contains(sidecarsOf[own], id) {
+			sidecarsOf[own] = append(sidecarsOf[own], id)
+		}
+	}
 	for x := range s.all {
-		if isSeen[x.service] {
+		if s.sidecars[x.service] {
+			isSidecar[s.names[x.service]] = true
+		} else {
+			isApplication[s.names[x.service]] = true
+		}
+		if x.parent == noID {
 			continue
 		}
-		isSeen[x.service] = true
-		id := s.names[x.service]
-		if name, _ := splitIdentity(id); s.sidecars[x.service] {
-			isSidecar[id] = true
-		} else if !slices.Contains(applications[name], id) {
-			applications[name] = append(applications[name], id)
+		// A sidecar passes what it receives to its application, and sends only for that.
+		for _, parent := range s.withID(x.parent) {
+			if s.sidecars[parent.service] && !s.sidecars[x.service] && !parent.kind.sends() {
+				pair(&parent, x)
+			} else if s.sidecars[x.service] && !s.sidecars[parent.service] && x.kind.sends() {
+				pair(x, &parent)
+			}
+		}
+	}
+	applicationOf := map[string]string{}
+	for _, application := range slices.Sorted(maps.Keys(sidecarsOf)) {
+		if sidecars := sidecarsOf[application]; len(sidecars) == 1 {
+			applicationOf[sidecars[0]] = application
 		}
 	}
 	for i, id := range s.names {
@@ -57,12 +78,15 @@ func (s *spanStore) joinSidecars() (hasJoined bool) {
 		if !isSidecar[id] || !hasNamespace {
 			continue
 		}
-		if candidates := applications[name]; len(candidates) == 1 {
-			s.names[i] = candidates[0]
-		} else if slices.Contains(candidates, identity(name, namespace)) {
+		if isApplication[identity(name, namespace)] {
 			s.names[i] = identity(name, namespace)
+		} else if application := applicationOf[id]; application != "" {
+			s.names[i] = application
 		}
-		hasJoined = hasJoined || s.names[i] != id
+		if s.names[i] != id && !slices.Contains(joined, long) {
+			joined = append(joined, long)
+		}
 	}
-	return hasJoined
+	slices.Sort(joined)
+	return joined
 }

@@ -11,8 +11,27 @@ func TestSidecars(t *testing.T) {
 		if top == nil {
 			t.Fatal(problems)
 		}
-		if (len(top.Services) == 2) != isJoined || isJoined && (top.Find("seats") == nil || len(top.Find("tickets").Calls) != 1) {
+		if (len(top.Services) == 2) != isJoined || (len(top.Sidecars) == 1) != isJoined ||
+			isJoined && (top.Find("seats") == nil || len(top.Find("tickets").Calls) != 1) {
 			t.Errorf("%s gives %s", tag, summary(top))
+		}
+	}
+}
+
+// The sidecar of a service in another namespace stays a dependency, with or without a sidecar that sends the call.
+func TestSidecarOfANamesake(t *testing.T) {
+	const tag = "istio.canonical_service=web"
+	application := otelSpan("web", 2, 1, "SERVER") + otelSpan("web", 3, 2, "CLIENT")
+	for _, spans := range []string{
+		otelSpan("web.shop", 1, 0, "SERVER", tag) + otelSpan("web.shop", 4, 3, "CLIENT", tag) + otelSpan("web.billing", 5, 4, "SERVER", tag),
+		otelSpan("web", 1, 0, "SERVER") + otelSpan("web.billing", 5, 3, "SERVER", tag),
+	} {
+		top, problems := Decode(file(application + spans))
+		if top == nil {
+			t.Fatal(problems)
+		}
+		if len(top.Services) != 2 || top.Find("web.billing") == nil || len(top.Find("web").Calls) != 1 {
+			t.Errorf("%s\ngives %s", spans, summary(top))
 		}
 	}
 }
