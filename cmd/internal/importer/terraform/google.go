@@ -73,6 +73,7 @@ func google() *provider {
 		forwards: []link{
 			{types: "google_compute_global_forwarding_rule google_compute_forwarding_rule", to: "target backend_service"},
 			{types: "google_compute_global_forwarding_rule google_compute_forwarding_rule", from: "ip_address"},
+			{types: "google_compute_instance", from: "network_interface.access_config.nat_ip network_interface.network_ip"},
 			{
 				types: `google_compute_target_http_proxy google_compute_target_https_proxy
 					google_compute_region_target_http_proxy google_compute_region_target_https_proxy`,
