@@ -44,6 +44,7 @@ func TestProxyOfAGateway(t *testing.T) {
 		{"", proxy("istio-ingressgateway"), ""},
 		{"{value: istio-ingressgateway}", proxy("istio-ingressgateway"), "istio-ingressgateway"},
 		{"", proxy("istio-ingressgateway") + proxy("public-istio"), "public-istio"},
+		{"", manifest("Deployment", "public-istio", "", "", ""), "public-istio"},
 	} {
 		text := manifest("Deployment", "web", "", "", "") + c.others +
 			"--- {kind: Gateway, metadata: {name: public}, spec: {gatewayClassName: istio, addresses: [" + c.addresses + "]}}\n" +
