@@ -315,6 +315,7 @@ func (r *reader) resolveDates() {
 	if !ok {
 		return
 	}
+	r.history.notices.monthFirst = monthFirst
 	var first *date // every other date must agree with it on having a zone
 	for i := range r.dates {
 		d := &r.dates[i]

@@ -63,3 +63,35 @@ func TestSingleService(t *testing.T) {
 		}
 	}
 }
+
+// Only the rows in the period decide whether notices are doubtful.
+func TestDoubtfulNotices(t *testing.T) {
+	const (
+		notices = "2024-01-20,5,,informational\n2024-01-21,5,info,\n"
+		outage  = "2025-01-14,5,major,\n"
+	)
+	for _, c := range []struct {
+		rows, from, to string
+		asks           bool
+	}{
+		{outage + notices, "2025-01-01", "2025-02-01", false},
+		{outage + notices, "", "", true},
+		{outage + outage + outage + notices, "", "", false},
+		{outage + outage + outage + notices, "2024-01-01", "2024-02-01", true},
+		{"2025-01-14,5,sev2,informational\n", "", "", true},
+		{"2025-01-14,5,info,none\n", "", "", false},
+		{"01/14/2025,5,major,\n02/01/2025,5,info,\n03/01/2025,5,info,\n", "2025-01-01", "2025-01-31", false},
+		{"14/01/2025,5,major,\n02/01/2025,5,info,\n03/01/2025,5,info,\n", "2025-01-01", "2025-01-31", true},
+	} {
+		h, problems := Read("i.csv", []byte("start,minutes,severity,impact\n"+c.rows), Reading{Component: "a"})
+		if h == nil {
+			t.Fatal(problems)
+		}
+		var o Options
+		o.From, _ = Time(c.from)
+		o.To, _ = Time(c.to)
+		if found := h.ReviewNotices(o); (found != nil) != c.asks {
+			t.Errorf("%+v gives %v", c, found)
+		}
+	}
+}

@@ -178,9 +178,13 @@ func (r *seriesReader) reviewDoubtfulEnds() {
 	if lead >= 0 {
 		return
 	}
-	help := "If the rows end at these times, add " + quote(ColumnFlag("end", r.header, r.endColumn.index)) +
-		", or rename the column to `end`. Otherwise delete it."
-	if mayBeEnds {
+	action := "rename the column to `end`"
+	inLog, isTaken := r.options.Columns[endOfLog]
+	if !isTaken {
+		action = "add " + quote(ColumnFlag("end", r.header, r.endColumn.index)) + ", or " + action
+	}
+	help := "If the rows end at these times, " + action + ". Otherwise delete it."
+	if isDismissed := isTaken && inLog == ""; mayBeEnds && !isDismissed {
 		r.invalid(apart.at, help, "The column %s may or may not hold the ends of the rows.", quote(r.endColumn.name))
 		return
 	}
