@@ -25,7 +25,7 @@ var conditionalRoles = []struct{ role, help string }{
 type chosenColumn struct {
 	name   string
 	isRead bool      // in some row
-	isLost bool      // the share or the time of day of some row is unreadable
+	isLost bool      // the time of day of some row is unreadable
 	unread []string  // the first few distinct values that were not read, quoted
 	at     model.Pos // of the first of them
 }
@@ -48,7 +48,7 @@ func (r *reader) trackChosen(cells *table.Row) {
 				c.at = cells.At(role)
 			}
 			c.unread = append(c.unread, value)
-			c.isLost = c.isLost || (role == "hits" || role == "time" && !timeOnly().MatchString(text)) && !isOpenEnd(text)
+			c.isLost = c.isLost || role == "time" && !timeOnly().MatchString(text) && !isOpenEnd(text)
 		}
 		r.chosen[role] = c
 	}

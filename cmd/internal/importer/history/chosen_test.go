@@ -16,8 +16,7 @@ func TestChosenColumnsAreRead(t *testing.T) {
 		{"day", "2026-03-03 08:00,09:00,Tuesday", "`Tuesday`"},
 		{"end day", "2026-03-03 08:00,09:00,2026-03-04", ""},
 		{"end day", "2026-03-03 08:00,2026-03-03 09:00,2026-03-04", "`2026-03-04`"},
-		{"hits", "2026-03-03 08:00,09:00,20%\n2026-03-04 08:00,09:00,half", "`half`"},
-		{"hits", "2026-03-03 08:00,09:00,20%\n2026-03-04 08:00,09:00,\n2026-03-05 08:00,09:00,-", ""},
+		{"hits", "2026-03-03 08:00,09:00,20%\n2026-03-04 08:00,09:00,major", ""},
 		{"hits", "2026-03-03 08:00,09:00,minor\n2026-03-04 08:00,09:00,major", "`minor` and `major`"},
 	} {
 		h, problems := Read("t.csv", []byte("start,end,x\n"+c.rows), Reading{Component: "a", Columns: map[string]string{c.role: "x"}})
