@@ -40,7 +40,7 @@ func TestDecidingPatterns(t *testing.T) {
 		// 79 % of the requests need db, or all of them.
 		{"N302", "param p = 30% service r { needs db } service s { needs r hits p, db hits 100% - p }", "5h", "3.5h", "2h"},
 		// A third of the requests fail in each turn that falls in the peak.
-		{"N333", "component pod { never fails  capacity 100 rps } " +
+		{"N333", "component pod { fails every 90d repair 5m  capacity 100 rps } " +
 			"service s { demand 300 rps 08:00-20:00 else 100 rps  runs pod x 3  maintenance every 1w for fixed(20m) rolling }",
 			"40h", "1h", ""},
 	}) {
