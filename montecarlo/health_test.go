@@ -24,7 +24,7 @@ var healthCases = []struct {
 	{
 		name: "a request outwaits the end of a hang",
 		text: "component c { hangs every 95s for fixed(10s) }\nservice s { runs c timeout 60s deadline 5s }",
-		want: 0.05,
+		want: 5.0 / (95 + 10),
 	},
 	{
 		name: "readmission follows recovery",

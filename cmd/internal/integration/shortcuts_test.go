@@ -389,6 +389,8 @@ func (m shortcutModel) requirement(operator string, limit float64) string {
 	amount := fmt.Sprintf("%.12f%%", 100*limit)
 	if m.measure == model.Outages {
 		amount = fmt.Sprintf("%f/y", limit)
+	} else if m.measure == model.MTTF {
+		amount = fmt.Sprintf("%fs", limit)
 	}
 	return fmt.Sprintf("require %s.%s %s %s", m.service, m.measure, operator, amount)
 }
