@@ -13,6 +13,7 @@ import (
 	"nines/cmd/internal/input/load"
 	"nines/cmd/internal/words/lists"
 	"nines/model"
+	"nines/model/derive"
 	"nines/model/modeltest"
 )
 
@@ -192,6 +193,12 @@ func TestHangsOfAgingComponents(t *testing.T) {
 	replicas := lists.Filter(analyzerOf(t, load.Stdin, aging).System.Parts, func(p model.Part) bool { return p.Template == "pod" })
 	if len(replicas) != 3 {
 		t.Errorf("got %d replicas", len(replicas))
+	}
+	drawn := lists.Filter(derive.WithWholeMembers(analyzerOf(t, load.Stdin, aging).System).Parts, func(p model.Part) bool {
+		return p.Kind == model.Component || p.Kind == model.Domain
+	})
+	if len(drawn) != 3 || len(drawn[0].Causes) > 0 {
+		t.Errorf("a diagram gets the parts %+v", drawn)
 	}
 	want, _ := adviceOf(t, analyzerOf(t, load.Stdin, plain), true).Find(model.Unavailability)
 	if got, _ := x.Find(model.Unavailability); math.Abs(got.Value/want.Value-1) > 1e-3 {
