@@ -19,7 +19,8 @@ jobs:
         run: grep -qxF "$ADDRESS" .github/address || { echo "::error file=.github/address::write $ADDRESS here, then UPDATE=1 go test ./cmd/internal/integration -run Address"; exit 1; }
       - uses: actions/setup-go@v7
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # the newest patch, with its security fixes; go.mod would select 1.26.0
+          check-latest: true
       - name: The tag is the version in the source
         run: go run ./cmd/nines version | cut -d ' ' -f 1,2 | grep -xF "nines ${GITHUB_REF_NAME#v}" || { echo "::error file=cmd/internal/cli/build/build.go::set versionNumber to ${GITHUB_REF_NAME#v}"; exit 1; }
       - run: LONG=1 go test -timeout 70m ./...
