@@ -21,20 +21,20 @@ func TestExamplesSuitEveryShell(t *testing.T) {
 	}
 }
 
-// TestFirstPagesNeedNoUnixShell checks that the pages under "Learn it" and "When you need it" run only nines and
-// git, one command at a time.
+// TestFirstPagesNeedNoUnixShell checks that the pages that a new user reads first run only nines and git, one command
+// at a time.
 func TestFirstPagesNeedNoUnixShell(t *testing.T) {
-	pages := regexp.MustCompile(`(?m)^(?:\d\.|-) \[.*\]\((docs/.*\.md)\)`).FindAllStringSubmatch(read(t, repo+"/README.md"), -1)
-	if len(pages) != 7 {
-		t.Fatalf("the README lists %d pages, want 7", len(pages))
+	pages := []string{
+		"tutorial.md", "your-system.md", "language/README.md",
+		"how-to/failure-rates.md", "how-to/slos.md", "how-to/charts.md", "how-to/pull-requests.md",
 	}
 	portable := regexp.MustCompile(`^(nines|git) [^'$;&|<>]*$`)
 	for _, page := range pages {
-		for line := range strings.Lines(read(t, filepath.Join(repo, page[1]))) {
+		for line := range strings.Lines(read(t, filepath.Join(repo, "docs", page))) {
 			command, isCommand := strings.CutPrefix(line, "$ ")
 			command, _, _ = strings.Cut(command, "  #")
 			if isCommand && !portable.MatchString(command) {
-				t.Errorf("%s: cmd.exe or PowerShell cannot run %s", page[1], command)
+				t.Errorf("%s: cmd.exe or PowerShell cannot run %s", page, command)
 			}
 		}
 	}

@@ -18,15 +18,35 @@ import (
 	"nines/model/modeltest"
 )
 
+// readmeModel is the example that the README shows. It has no header, and it misses its SLO on purpose.
+const readmeModel = "shop.nines"
+
+// examplesWithHeaders returns the paths of the examples in folder, except readmeModel.
+func examplesWithHeaders(t *testing.T, folder string) []string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(folder, "*.nines"))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("%d examples, %v", len(files), err)
+	}
+	return slices.DeleteFunc(files, func(file string) bool { return filepath.Base(file) == readmeModel })
+}
+
+// TestReadmeModel checks that the README's first command runs the model that the README shows.
+func TestReadmeModel(t *testing.T) {
+	readme := read(t, repo+"/README.md")
+	if !strings.Contains(readme, "go run ./cmd/nines eval examples/"+readmeModel) {
+		t.Errorf("README.md does not run examples/%s", readmeModel)
+	}
+	if block := "```nines " + readmeModel + "\n" + read(t, repo+"/examples/"+readmeModel) + "```\n"; !strings.Contains(readme, block) {
+		t.Errorf("README.md lacks this block:\n%s", block)
+	}
+}
+
 // TestExamples runs the commands in the header of every example, and compares their output with the header. With
 // UPDATE=1 it rewrites the header.
 func TestExamples(t *testing.T) {
 	t.Chdir(repo)
-	files, err := filepath.Glob("examples/*.nines")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("%d examples, %v", len(files), err)
-	}
-	for _, file := range files {
+	for _, file := range examplesWithHeaders(t, "examples") {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			if filepath.Base(file) != "webshop.nines" {
 				modeltest.SkipUnlessLong(t)
@@ -70,10 +90,7 @@ func refreshExample(t *testing.T, file string) (is, should string) {
 // that are marked "fails".
 func TestExamplesHold(t *testing.T) {
 	modeltest.SkipUnlessLong(t)
-	files, err := filepath.Glob(repo + "/examples/*.nines")
-	if err != nil {
-		t.Fatal(err)
-	}
+	files := examplesWithHeaders(t, repo+"/examples")
 	code, stdout, stderr := run(append([]string{"check"}, files...)...)
 	if code != 0 || strings.Contains(stdout, "nothing is required") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)
@@ -131,12 +148,8 @@ func header(lines []string) (from, to int) {
 // It also checks that the header is short enough to leave room for the model.
 func TestExamplesReadme(t *testing.T) {
 	t.Chdir(repo + "/examples")
-	files, err := filepath.Glob("*.nines")
-	if err != nil {
-		t.Fatal(err)
-	}
 	index := read(t, "README.md")
-	for _, file := range files {
+	for _, file := range examplesWithHeaders(t, ".") {
 		text := read(t, file)
 		question, _, _ := strings.Cut(strings.TrimPrefix(text, "# "), "\n#\n")
 		row := fmt.Sprintf("| [%s](%s) | %s |", strings.TrimSuffix(file, ".nines"), file,
