@@ -190,13 +190,13 @@ func TestConclusionIsQualified(t *testing.T) {
 	file := reportModel(t, shop+"require shopp.mttf >= 1d\n")
 	screen := firstScreen(page(t, file))
 	mustSay(t, screen, "SLO of 99.9 % met on average.", "1 requirement was not checked", "Next step: correct the model.",
-		"Exact for these inputs unless marked. The share of missed windows is simulated.")
+		"Exact for these inputs. The share of missed windows is simulated.")
 	for _, args := range [][]string{{"eval"}, {"eval", "--all"}} {
 		_, text, _ := run(append(args, reportModel(t, shop))...)
-		mustSay(t, oneLine(text), "exact for these inputs unless marked", "met on average", "missed in ")
+		mustSay(t, oneLine(text), "exact for these inputs", "met on average", "missed in ", "months (simulated)")
 	}
 	a := live.Complete(t.Context(), live.Request{File: "shop.nines", Text: []byte(shop)})
-	mustSay(t, a.Requirements[0].Verdict+" "+a.Summary.Legend, "met on average", "unless marked", "missed windows is simulated")
+	mustSay(t, a.Requirements[0].Verdict+" "+a.Summary.Legend, "met on average", "missed windows is simulated")
 }
 
 // TestChartsSayWhatEvalSays checks that every kind of chart calls an SLO at risk if, and only if, eval does.

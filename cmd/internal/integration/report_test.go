@@ -135,7 +135,7 @@ func TestReportFirstScreen(t *testing.T) {
 			`✗ 1 of 2 requirements missed`,
 			`Largest causes of downtime Per year Database 4.05 h Load balancer 52.. min Availability zone \(zone\[1\]\) (39.9|40.0) min Web server × 3`,
 			`This is a prediction from estimated failure rates, not measured uptime\. `,
-			`Exact for these inputs unless marked\. The share of missed windows is simulated\.$`,
+			`Exact for these inputs\. The share of missed windows is simulated\.$`,
 		}},
 		{name: "nothing missed", model: strings.Replace(titledShop, "99.95%", "99.9%", 1), want: []string{
 			`Best fixes Saves per year Add a second Database, in Availability zone 2 4.68 h`,
@@ -144,7 +144,7 @@ func TestReportFirstScreen(t *testing.T) {
 		}},
 		{name: "simulated", model: titledShop, flags: []string{"--max-nodes", "2"}, want: []string{
 			`99\.93\d+ % available`,
-			`Simulated to within \d % unless marked\. The share`,
+			`Simulated to within \d %\. The share`,
 		}},
 		{
 			name:  "simulated time to failure",

@@ -191,7 +191,7 @@ func (a Accuracy) unmarked() string {
 // "downtime simulated to within 1 %, other values 6 % unless marked". It is "" if no value is shown.
 func (a Accuracy) Phrase() string {
 	switch unmarked := a.unmarked(); {
-	case unmarked != "" && (a.HasMarks() || a.hasWindowShare):
+	case unmarked != "" && a.HasMarks():
 		return unmarked + " unless marked"
 	case unmarked != "":
 		return unmarked

@@ -58,7 +58,7 @@ func untilFailover(f *model.Failover, end func(*model.Failover) string) string {
 	var event string
 	switch {
 	case f.Until == model.UntilUnknown:
-		return state + " for a while (the drills reached a limit)"
+		return state + " for a while (the simulation reached a limit)"
 	case f.Until == model.UntilRepair:
 		return state + " until the failure is repaired"
 	case f.Until == model.UntilHangEnds:

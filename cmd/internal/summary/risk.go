@@ -28,7 +28,7 @@ func RiskLines(r *judge.Risk, detail quantity.Detail, showsWindows bool) []strin
 	}
 	lines := pageLines(&result, detail)
 	if !showsWindows {
-		lines = slices.Insert(lines, 0, MissedWindows(missed, detail)+" (simulated)")
+		lines = slices.Insert(lines, 0, MissedWindows(missed, detail)+SimulatedLabel)
 	}
 	return lines
 }

@@ -39,6 +39,10 @@ type Shown struct {
 	statesAssumption bool // it is in a summary that names the assumed outages
 }
 
+// SimulatedLabel marks a simulated value in an output that also has calculated values. The "±" is not enough of a mark,
+// because a value with an asymmetric interval is printed without it.
+const SimulatedLabel = " (simulated)"
+
 // WindowShare stands for a simulated share of windows in words, as in "about 15 % of months". The words give its
 // precision, so the [Accuracy] of an output does not cover it.
 func WindowShare() Shown { return Shown{Derived: true, isWindowShare: true} }

@@ -145,7 +145,7 @@ func (ck *Checker) takeAndBeforeComma(x syntax.Expr) bool {
 	}
 	together := strings.Join(names, " and ")
 	help := "If they work only together, write `(" + together + ")`. Otherwise write `" + strings.Join(names, ", ") + "`."
-	ck.Report("W170", spanOf(runs[first]), "`%s` can mean one alternative or %d, so the results cover both readings.",
+	ck.Report("W170", spanOf(runs[first]), "`%s` can mean one alternative or %d, so the results cover both meanings.",
 		together, len(names)).Help("%s", help)
 	ck.Graph.Take(lower.AndBeforeComma, model.None, help)
 	return true

@@ -79,7 +79,7 @@ func TestBlastRadiusListsAllMisses(t *testing.T) {
 		}
 		p.contains(k.Alert, "survives a within 10m", "g.rpo <= 1m")
 		if down == "a" { // The miss is about the pictured failure.
-			p.contains(k.Alert, "of drills recover in time, but 95 % must.")
+			p.contains(k.Alert, "of simulated failures recover in time, but 95 % must.")
 		}
 		p.contains(k.Head, "if the failover works")
 	}

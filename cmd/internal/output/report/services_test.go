@@ -78,7 +78,7 @@ func TestOnlyCausesOfServicesHaveOrigin(t *testing.T) {
 	rows := []judge.Cause{{Cost: model.Cost{Name: "db", Cause: model.ComponentCause, Share: 1}}}
 	for i, want := range []bool{false, true} { // a system and a service
 		table := r.causeTable(&r.Results[i], rows, judge.Cause{}, summary.CauseTable{Amounts: []string{"1 h"}})
-		if slices.Contains(table.Rows[0], "inherited") != want {
+		if slices.Contains(table.Rows[0], "dependency") != want {
 			t.Errorf("a %s has the row %q", r.Results[i].Kind, table.Rows[0])
 		}
 	}

@@ -79,7 +79,7 @@ func AsClause(result string, v *model.Verdict, sys *model.System) string {
 	return "the prediction is " + text + rest
 }
 
-// inTimeClause returns a clause such as "only 77 % of drills recover in time, but 90 % must".
+// inTimeClause returns a clause such as "only 77 % of outages end in time, but 90 % must".
 func inTimeClause(v *model.Verdict, share string) string {
 	q := v.Requirement
 	clause := share + " of " + casesOf(q) + " " + verbOf(q) + " in time"

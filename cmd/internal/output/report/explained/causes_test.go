@@ -89,7 +89,7 @@ func TestOnlyCausesOfServicesHaveOrigin(t *testing.T) {
 		v := viewWith()
 		v.Complete, v.Target.Kind = true, kind
 		v.Budget = []model.Cost{{Name: "db", Cause: model.ComponentCause, Share: 1}}
-		if row := v.dividedCauses().Rows[0]; slices.Contains(row, "inherited") != want {
+		if row := v.dividedCauses().Rows[0]; slices.Contains(row, "dependency") != want {
 			t.Errorf("a %s has the row %q", kind, row)
 		}
 	}
