@@ -2,9 +2,12 @@ package traces
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
+
+	"nines/cmd/internal/importer/topology"
 )
 
 // This file joins the spans of Istio's sidecars with those of their applications.
@@ -32,61 +35,125 @@ func (s *spanStore) noteSidecar(service int32, x *span) {
 	}
 }
 
-// joinSidecars gives each sidecar the name of its application, if that sends spans too. It returns their former names.
-// A name alone does not show the application, because other namespaces can have it too.
-func (s *spanStore) joinSidecars() (joined []string) {
-	if s.sidecars == nil {
-		return nil
-	}
-	s.sortByID()
-	isSidecar, isApplication := map[string]bool{}, map[string]bool{} // by identity
-	sidecarsOf := map[string][]string{}                              // by the identity of an application
-	pair := func(sidecar, application *spanRecord) {
-		id, own := s.names[sidecar.service], s.names[application.service]
-		name, _ := splitIdentity(own)
-		if strings.HasPrefix(id, name+".") && !slices.Contains(sidecarsOf[own], id) {
-			sidecarsOf[own] = append(sidecarsOf[own], id)
-		}
-	}
+// A link is the span of a sidecar, and a span that may come from its application.
+type link struct{ sidecar, application *spanRecord }
+
+// links yields the links of all spans. A sidecar passes what it receives to its application, and sends only for that.
+// An application that ignores the sidecar's trace headers answers the same call as the sidecar. The store must be sorted.
+func (s *spanStore) links(yield func(link) bool) {
+	isSidecar := func(x *spanRecord) bool { return x != nil && s.sidecars[x.service] }
+	receivers := map[uint64]*spanRecord{} // by the ID of a call: the span of the sidecar that got it
 	for x := range s.all {
-		if s.sidecars[x.service] {
-			isSidecar[s.names[x.service]] = true
-		} else {
-			isApplication[s.names[x.service]] = true
-		}
-		if x.parent == noID {
-			continue
-		}
-		// A sidecar passes what it receives to its application, and sends only for that.
-		for _, parent := range s.withID(x.parent) {
-			if s.sidecars[parent.service] && !s.sidecars[x.service] && !parent.kind.sends() {
-				pair(&parent, x)
-			} else if s.sidecars[x.service] && !s.sidecars[parent.service] && x.kind.sends() {
-				pair(x, &parent)
+		if parent := s.parentOf(x); isSidecar(x) && x.kind == server && parent != nil {
+			receivers[parent.id] = x
+			if caller := s.parentOf(parent); isSidecar(parent) && caller != nil {
+				receivers[caller.id] = x
 			}
 		}
 	}
-	applicationOf := map[string]string{}
-	for _, application := range slices.Sorted(maps.Keys(sidecarsOf)) {
-		if sidecars := sidecarsOf[application]; len(sidecars) == 1 {
-			applicationOf[sidecars[0]] = application
+	for x := range s.all {
+		var l link
+		switch parent := s.parentOf(x); {
+		case parent == nil:
+		case isSidecar(x):
+			if x.kind.sends() && !isSidecar(parent) {
+				l = link{sidecar: x, application: parent}
+			}
+		case isSidecar(parent) && !parent.kind.sends():
+			l = link{sidecar: parent, application: x}
+		case x.kind == server && parent.kind.sends():
+			l = link{sidecar: receivers[parent.id], application: x}
+		}
+		if l.sidecar != nil && !yield(l) {
+			return
+		}
+	}
+}
+
+// A mesh says what the spans show about the sidecars. All its names are identities.
+type mesh struct {
+	joined   map[string]string // by sidecar: the application that it counts for
+	doubtful map[string]string // by sidecar that stays a service: another service that may be its application
+}
+
+// joinSidecars gives each sidecar the name of its application. That takes a link and a matching name, because other
+// namespaces can have the name too, and an application without spans can send calls past its sidecar.
+func (s *spanStore) joinSidecars() mesh {
+	if s.sidecars == nil {
+		return mesh{}
+	}
+	s.sortByID()
+	m := mesh{joined: map[string]string{}, doubtful: map[string]string{}}
+	var own []link
+	hasSidecar := map[string]bool{}
+	for l := range s.links {
+		sidecar, application := s.names[l.sidecar.service], s.names[l.application.service]
+		if name, _ := splitIdentity(application); strings.HasPrefix(sidecar, name+".") {
+			m.joined[sidecar] = application
+			hasSidecar[application] = true
+			own = append(own, l)
+		} else if l.application.kind == server && !l.sidecar.kind.sends() {
+			m.doubtful[sidecar] = application
+		}
+	}
+	for _, l := range own {
+		l.countOnce()
+	}
+	lone := map[string]string{} // by name: an application without a sidecar
+	for x := range s.all {
+		if id := s.names[x.service]; !s.sidecars[x.service] && !hasSidecar[id] {
+			name, _ := splitIdentity(id)
+			lone[name] = id
 		}
 	}
 	for i, id := range s.names {
-		long, _ := splitIdentity(id)
-		name, namespace, hasNamespace := strings.Cut(long, ".")
-		if !isSidecar[id] || !hasNamespace {
-			continue
+		if name, _, hasNamespace := strings.Cut(id, "."); hasNamespace && s.sidecars[int32(i)] && lone[name] != "" {
+			m.doubtful[id] = lone[name]
 		}
-		if isApplication[identity(name, namespace)] {
-			s.names[i] = identity(name, namespace)
-		} else if application := applicationOf[id]; application != "" {
-			s.names[i] = application
+		s.names[i] = cmp.Or(m.joined[id], id)
+	}
+	maps.DeleteFunc(m.doubtful, func(sidecar, application string) bool { return m.joined[sidecar] != "" || hasSidecar[application] })
+	return m
+}
+
+// countOnce changes the spans of l, so that they show one call. The spans must be sorted again afterward.
+func (l link) countOnce() {
+	sidecar, application := l.sidecar, l.application
+	if !sidecar.kind.sends() {
+		application.parent = sidecar.id
+		if application.id == sidecar.id { // Zipkin's tracers can share an ID.
+			application.id = noID
 		}
-		if s.names[i] != id && !slices.Contains(joined, long) {
-			joined = append(joined, long)
+	} else if application.hasPeer() {
+		if !sidecar.hasPeer() {
+			sidecar.label = application.label
+		}
+		sidecar.toStore = application.toStore
+		application.label = noPeer
+	}
+}
+
+// addSidecars lists the joined sidecars in t, and asks about the others. short is the result of shortNames.
+func (r *decoder) addSidecars(t *topology.Topology, short map[string]string) {
+	nameOf := func(id string) string { return cmp.Or(short[r.serviceNames[id]], r.serviceNames[id]) }
+	sidecarsOf := map[string][]string{} // by application
+	for _, id := range slices.Sorted(maps.Keys(r.mesh.joined)) {
+		sidecar, _ := splitIdentity(id)
+		application := nameOf(r.mesh.joined[id])
+		t.Sidecars = append(t.Sidecars, sidecar)
+		sidecarsOf[application] = append(sidecarsOf[application], sidecar)
+	}
+	for _, s := range t.Services {
+		if sidecars := sidecarsOf[s.Name]; len(sidecars) > 1 {
+			t.Assume(s.Name, s.Name+" is one service, although it has the sidecars "+strings.Join(sidecars, " and "),
+				"give its spans a `service.namespace`, and import them into a new file.")
 		}
 	}
-	slices.Sort(joined)
-	return joined
+	for _, id := range slices.Sorted(maps.Keys(r.mesh.doubtful)) {
+		sidecar, application := nameOf(id), nameOf(r.mesh.doubtful[id])
+		if sidecar != application && t.Find(sidecar) != nil && t.Find(application) != nil {
+			t.Assume(sidecar, sidecar+" is a service of its own, and not the sidecar of "+application,
+				"let "+application+" take its place in all dependencies, and delete it.")
+		}
+	}
 }
