@@ -113,6 +113,7 @@ func TestSettingsWorkOnACluster(t *testing.T) {
 		inZone     = "nodeSelector: {topology.kubernetes.io/zone: z},"
 		rolling    = "strategy.type: RollingUpdate"
 		singly     = rolling + " with maxSurge: 0 and maxUnavailable: 1"
+		full       = "no room for another pod"
 	)
 	apart := func(label, app string) string {
 		return "affinity: {podAntiAffinity: {" + required + ": [{topologyKey: " + label + ", labelSelector: {matchLabels: {app: " + app + "}}}]}},"
@@ -129,9 +130,9 @@ func TestSettingsWorkOnACluster(t *testing.T) {
 		"host ports":             {pods(three, "", hostPort), "replicas: 4; " + singly},
 		"one in each zone":       {pods(three, apart(zoneLabels[0], "a"), ""), "replicas: 4; " + singly},
 		"one on each node":       {pods(one, inZone+apart(hostLabel, "a"), ""), "replicas: 2"},
-		"fills its node":         {pods(one, onNode, hostPort), ""},
-		"network of its node":    {pods(one, onNode+"hostNetwork: true,", "ports: [{containerPort: 80}],"), ""},
-		"fills its zone":         {pods(one, inZone+apart(zoneLabels[0], "a"), ""), ""},
+		"fills its node":         {pods(one, onNode, hostPort), full},
+		"network of its node":    {pods(one, onNode+"hostNetwork: true,", "ports: [{containerPort: 80}],"), full},
+		"fills its zone":         {pods(one, inZone+apart(zoneLabels[0], "a"), ""), full},
 		"OpenShift":              {manifest("DeploymentConfig", "a", one, "", ""), "replicas: 2"},
 		"autoscaler with room":   {scaled("HorizontalPodAutoscaler", "maxReplicas: 2"), "minReplicas: 2"},
 		"autoscaler at its most": {scaled("HorizontalPodAutoscaler", "maxReplicas: 1"), "minReplicas: 2 and maxReplicas: 2"},

@@ -9,7 +9,8 @@ type Setting struct {
 	File string // the file to change, or "" if it is unknown
 
 	// For a setting of a Service: the kind of fix, and its effect. An update may read the service differently from a
-	// first import, so the effect is only on the fields that the setting decides.
+	// first import, so the effect is only on the fields that the setting decides. Without Apply, the setting says that
+	// the files rule out this kind of fix.
 	Change model.Change
 	Apply  func(*Service)
 
@@ -18,6 +19,8 @@ type Setting struct {
 
 // With returns s after a change of its files.
 func (s Service) With(setting *Setting) *Service {
-	setting.Apply(&s)
+	if setting.Apply != nil {
+		setting.Apply(&s)
+	}
 	return &s
 }
