@@ -235,6 +235,28 @@ func (t *trial) testEndedConflict() error {
 		func() error { return t.expectFile("shop.nines", model+"# mine") })
 }
 
+// testFileOnDisk changes the file while a slider waits. The page must keep the move, and mark what has changed on disk.
+func (t *trial) testFileOnDisk() error {
+	const before = "component web { fails every 30d repair 1h }\nservice shop {\n  runs web x 2\n}\nservice jobs {\n  needs web\n}\n"
+	after := "# theirs\n" + strings.Replace(before, "service jobs {\n  needs web\n}\n", "", 1)
+	linesIn := func(tag string) string {
+		return `[...document.querySelectorAll("#bar ` + tag + `")].map(line => line.textContent).join("|")`
+	}
+	return t.runSteps("disk",
+		t.allowDelays,
+		func() error { return errors.Join(t.watch(before), t.hold("sliders")) },
+		func() error { return t.typeText("#" + backspace) },
+		func() error { return t.drag("shop: number of web", 1) },
+		func() error { return t.expectResult("hasWaiting() && text.value === unedited", "true") },
+		func() error { return t.write("shop.nines", after) },
+		func() error { return t.expect("bar", "The file changed on disk") },
+		func() error { return t.expectResult(linesIn("del"), "service jobs {|  needs web|}") },
+		func() error { return t.expectResult(linesIn("mark"), "# theirs") },
+		func() error { return errors.Join(t.release("sliders"), t.clickOn("#bar summary")) },
+		func() error { return t.expectModel(strings.Replace(before, "x 2", "x 3", 1)) },
+		func() error { return t.picture("disk") })
+}
+
 // expectNoNotice waits until the bar is empty.
 func (t *trial) expectNoNotice() error {
 	return wait("the bar", "«»", func() (text string, err error) {

@@ -16,7 +16,7 @@ import (
 type Fix struct {
 	Text    string `json:"text"`    // "halve the repair time of db"
 	Saves   string `json:"saves"`   // downtime per year; "" if the fix is for another loss
-	Effect  string `json:"effect"`  // "takes the MTTF to 363 d"; "" if the fix is for the downtime
+	Effect  string `json:"effect"`  // "takes the MTTF to 363 d"; "" if the fix saves downtime
 	Assumes string `json:"assumes"` // "a 30 s failover"; "" if it assumes nothing
 	Edits   []Edit `json:"edits"`   // empty if the fix changes another file
 

@@ -12,6 +12,7 @@ import (
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/importer/draft"
 	"nines/cmd/internal/input/compiled"
+	"nines/cmd/internal/output/verdict"
 	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/failure"
 	"nines/cmd/internal/words/lists"
@@ -38,7 +39,8 @@ type Answer struct {
 	Diagnostics  []Diagnostic  `json:"diagnostics"` // errors and warnings
 	Services     []Service     `json:"services"`
 	Summary      *Summary      `json:"summary"`
-	Verdicts     string        `json:"verdicts"` // "1 of 2 missed"
+	Verdicts     string        `json:"verdicts"`  // "1 of 2 missed"
+	Unchecked    int           `json:"unchecked"` // the number of requirements that have an error
 	Requirements []Requirement `json:"requirements"`
 	Fixes        []Fix         `json:"fixes"`
 	Graph        *Graph        `json:"graph,omitempty"`
@@ -195,6 +197,7 @@ func respond(ctx context.Context, request Request, typing bool, fill func(*evalu
 		a.Services = append(a.Services, Service{Name: r.Target.Name, Label: service.Label()})
 	}
 	if e.shown != nil {
+		a.Unchecked = verdict.NewTally(e.analysis.Diagnostics).Skipped
 		fill(e, &a)
 	}
 	for _, d := range e.diagnostics {

@@ -102,3 +102,33 @@ func TestNoPlanBeyondFiveNines(t *testing.T) {
 		t.Errorf("got %+v", p)
 	}
 }
+
+// While `nines check` fails for an error in a requirement, neither the head nor a plan may look like a pass.
+func TestUncheckedRequirement(t *testing.T) {
+	for slo, want := range map[string]string{"99%": "is not checked", "99.99%": "leaves out a requirement"} {
+		r := request("component db { fails every 30d repair 1h }\nservice s { needs db }\nrequire s.availability >= 99.95\nslo s " + slo)
+		r.Service = "s"
+		if got := PlanOf(t.Context(), r).Outcome; !strings.Contains(got, want) || strings.Contains(got, "every requirement") {
+			t.Errorf("%s: got %q, want %q", slo, got, want)
+		}
+		if got := Of(t.Context(), r).Unchecked; got != 1 {
+			t.Errorf("%s: got %d unchecked requirements", slo, got)
+		}
+	}
+}
+
+func TestStepThatAddsDowntime(t *testing.T) {
+	const hour = 3600
+	after := model.Value{Method: model.Simulated}
+	for want, fix := range map[string]model.Improvement{
+		"adds 2 h of downtime per year":           {Unavailability: 2e-4, Saved: -2 * hour},
+		"adds 2.00 ± 0.10 h of downtime per year": {Unavailability: 2e-4, Saved: -2 * hour, SavedLow: -2.1 * hour, SavedHigh: -1.9 * hour, Simulated: &after},
+		"": {Unavailability: 1e-4, Saved: -1e-6},
+	} {
+		shown := Plan{Steps: make([]Step, 1)}
+		shown.addEffect(&model.Plan{Before: model.Value{Value: 1e-4, Method: model.Exact}, Steps: []model.Step{{Improvement: fix}}})
+		if step := shown.Steps[0]; step.Effect != want || step.Saves != "" {
+			t.Errorf("got %+v, want %q", step, want)
+		}
+	}
+}

@@ -60,12 +60,29 @@ function keepEdits() {
   settle(file.text)
 }
 
-// fileOnDisk returns a collapsed view of the file, in which the lines that are new since base are marked.
+// markedLines returns the nodes for the lines of `now`, with the new ones marked, and the lost ones of `old` struck out.
+function markedLines(old, now) {
+  const nodes = []
+  while (old.length || now.length) {
+    const deleted = old.indexOf(now[0]) // the lines to skip until the texts agree again, or -1
+    const added = now.indexOf(old[0])
+    if (added === 0) {
+      old.shift()
+      nodes.push(now.shift())
+    } else if (old.length && (added < 0 || 0 < deleted && deleted <= added)) {
+      nodes.push(make("del", {}, old.shift()))
+    } else {
+      nodes.push(make("mark", {}, now.shift()))
+    }
+  }
+  return nodes
+}
+
+// fileOnDisk returns a collapsed view of the file, with its changes since base.
 function fileOnDisk() {
-  const known = new Set(base.split("\n"))
   const view = make("pre", { tabIndex: 0 })
-  for (const line of file.text.split("\n")) view.append(known.has(line) ? line : make("mark", {}, line), "\n")
-  const ontoggle = () => (view.scrollTop = (view.querySelector("mark")?.offsetTop ?? 0) - 2 * lineHeight())
+  for (const line of markedLines(base.split("\n"), file.text.split("\n"))) view.append(line, "\n")
+  const ontoggle = () => (view.scrollTop = (view.querySelector("mark, del")?.offsetTop ?? 0) - 2 * lineHeight())
   return make("details", { ontoggle }, make("summary", {}, "Show the file on disk"), view)
 }
 
@@ -95,7 +112,7 @@ function follow(news) {
   inTurn(() => {
     if (news.saves < file?.saves) return // the page has saved since
     file = news
-    const isSafe = base === null || text.value === unedited || text.value === file.text
+    const isSafe = base === null || !hasWaiting() && (text.value === unedited || text.value === file.text)
     if (inConflict() && isSafe) loadFile()
     else showFile()
   })
