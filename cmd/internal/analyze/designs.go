@@ -18,6 +18,16 @@ type Design struct {
 	Evaluation *Evaluation
 }
 
+// ComparedService returns the service to compare if the user has named none; see summary.ComparedService.
+func ComparedService(ctx context.Context, designs []Design) string {
+	var stories []summary.Story
+	for _, d := range designs {
+		subjects, _ := d.Subjects(ctx, nil) // After an error, they follow from what is known.
+		stories = append(stories, summary.Story{Subjects: subjects, System: d.System})
+	}
+	return summary.ComparedService(stories)
+}
+
 // CompareDesigns returns the result of a service in each design, with its change from the first. A design that lacks the
 // service has the result of its lead. The values and verdicts are those of the evaluations.
 func CompareDesigns(ctx context.Context, designs []Design, service string) ([]ScenarioResult, error) {

@@ -20,7 +20,8 @@ import (
 	"nines/model"
 )
 
-// This file finds comparisons that rank a stated availability, such as an SLA, against listed failures.
+// This file finds comparisons that are not like for like: one design leaves out incidents, or a stated availability, such
+// as an SLA, is ranked against listed failures.
 
 // A contender is a design whose causes of downtime are known.
 type contender struct {
@@ -28,14 +29,38 @@ type contender struct {
 	result   model.Result
 	downtime model.Value
 	stated   map[string]float64 // the yearly downtime from each stated availability, by declared name
-	listed   float64            // the yearly downtime from all other causes
+	listed   map[string]float64 // the yearly downtime from each other cause, with the replicas of a component as one
 
 	clauses map[string]*syntax.Availability // by declared name
 }
 
-// UnevenNotes returns a note if stated availabilities cause most of the downtime of a service in one design, where another
-// has listed failures. rows are those of CompareDesigns.
+// UnevenNotes returns the caveats on a comparison of one service. rows are those of CompareDesigns.
 func UnevenNotes(ctx context.Context, designs []Design, rows []ScenarioResult) []model.Diagnostic {
+	return append(incidentNotes(designs, rows), slaNotes(ctx, designs, rows)...)
+}
+
+// incidentNotes returns a note if one design counts incidents that another leaves out.
+func incidentNotes(designs []Design, rows []ScenarioResult) []model.Diagnostic {
+	files := map[summary.Incidents][]string{}
+	for i, d := range designs {
+		incidents := summary.IncidentsOf(d.System, rows[i].Result.Target)
+		files[incidents] = append(files[incidents], d.Name())
+	}
+	counted, leftOut := files[summary.IncidentsCounted], files[summary.IncidentsLeftOut]
+	if counted == nil || leftOut == nil {
+		return nil
+	}
+	return []model.Diagnostic{{
+		Severity: model.Note,
+		Code:     "N242",
+		Summary: fmt.Sprintf("The comparison favors %s: bad deploys or other incidents are counted only in %s.",
+			lists.And(leftOut), lists.And(counted)),
+		Help: "Add the same `deploys` and `fails` clauses to each design, or write `no deploys`.",
+	}}
+}
+
+// slaNotes returns a note if one design has stated availabilities where another has listed failures.
+func slaNotes(ctx context.Context, designs []Design, rows []ScenarioResult) []model.Diagnostic {
 	var all []contender
 	for i, d := range designs {
 		if c, known := d.contender(ctx, rows[i].Result); known {
@@ -63,9 +88,9 @@ func UnevenNotes(ctx context.Context, designs []Design, rows []ScenarioResult) [
 	return []model.Diagnostic{{
 		Severity: model.Note,
 		Code:     "N240",
-		Summary: fmt.Sprintf("The comparison is uneven: stated availabilities cause most of the downtime in %s, "+
-			"and are compared with listed failures in %s. An SLA is a promise that includes the provider's mistakes, "+
-			"while listed failures include only what you listed.", lists.And(stated), lists.And(listed)),
+		Summary: fmt.Sprintf("The comparison is not like for like: it ranks SLAs in %s against failure rates in %s. "+
+			"An SLA is a promise that includes the provider's mistakes, while failure rates cover only the failures in your model.",
+			lists.And(stated), lists.And(listed)),
 		Help: strings.TrimSpace(limit + " Use a measured availability, or add failures such as operator errors."),
 	}}
 }
@@ -78,10 +103,13 @@ func (d Design) contender(ctx context.Context, r model.Result) (contender, bool)
 		}
 	}
 	downtime, known := r.Find(model.Downtime)
-	if !known || len(r.Budget) == 0 || summary.Measure(summary.Describe(d.System, r)) == model.Reliability {
+	hasCauses := len(r.Budget) > 0 && !summary.HasUnknownDowntime(r)
+	if !known || !hasCauses || summary.Measure(summary.Describe(d.System, r)) == model.Reliability {
 		return contender{}, false
 	}
-	c := contender{Design: d, result: r, downtime: downtime, stated: map[string]float64{}, clauses: d.availabilityClauses()}
+	c := contender{Design: d, result: r, downtime: downtime, clauses: d.availabilityClauses()}
+	c.stated = map[string]float64{}
+	c.listed = map[string]float64{}
 	declared := map[string]string{} // by part with a stated availability
 	for i := range d.System.Parts {
 		p := &d.System.Parts[i]
@@ -93,7 +121,7 @@ func (d Design) contender(ctx context.Context, r model.Result) (contender, bool)
 		if name, isStated := declared[cost.Subject()]; isStated && cost.Cause != model.DeploysCause {
 			c.stated[name] += cost.Share * downtime.Value
 		} else {
-			c.listed += cost.Share * downtime.Value
+			c.listed[model.Unindexed(cost.Name)+" "+cost.Cause] += cost.Share * downtime.Value
 		}
 	}
 	return c, true
@@ -140,27 +168,38 @@ func (a *Analyzer) availabilityClauses() map[string]*syntax.Availability {
 	return found
 }
 
-// isUnevenBeside reports whether stated availabilities cause most of the downtime of c, and take the place of listed
-// failures in rival.
+// isUnevenBeside reports whether the causes in which two designs differ are mostly stated availabilities in c, and mostly
+// listed failures in rival.
 func (c contender) isUnevenBeside(rival contender) bool {
-	return c.listed < c.downtime.Value/2 &&
-		c.downtimeFrom(c.unshared(rival)) > c.listed &&
-		rival.downtimeFrom(rival.unshared(c)) < rival.listed
+	return c.downtimeFrom(c.unshared(rival)) > c.unsharedListed(rival) &&
+		rival.downtimeFrom(rival.unshared(c)) < rival.unsharedListed(c)
+}
+
+// areAlike reports whether a cause counts as the same in two designs, given its downtime in each.
+func areAlike(a, b float64) bool {
+	const ratio = 1.5 // chosen, not derived
+	return max(a, b) <= ratio*min(a, b)
+}
+
+// unsharedListed returns the downtime from the listed failures of c, without those that cost rival about as much.
+func (c contender) unsharedListed(rival contender) (total float64) {
+	for _, cause := range slices.Sorted(maps.Keys(c.listed)) {
+		if !areAlike(c.listed[cause], rival.listed[cause]) {
+			total += c.listed[cause]
+		}
+	}
+	return total
 }
 
 // unshared names the stated availabilities of c, the costliest first. It leaves out those that cost rival about as much,
 // such as that of a CDN in front of both designs. Each availability of rival offsets at most one, and its namesake first.
 func (c contender) unshared(rival contender) []string {
-	const alike = 1.5 // the ratio of the downtimes; chosen, not derived
-	ratio := func(name, other string) float64 {
-		return max(c.stated[name], rival.stated[other]) / min(c.stated[name], rival.stated[other])
-	}
-	hasNamesake := func(name string) bool { return ratio(name, name) <= alike }
+	hasNamesake := func(name string) bool { return areAlike(c.stated[name], rival.stated[name]) }
 	others := slices.DeleteFunc(rival.costliestFirst(), hasNamesake)
 	var names []string
 	for _, name := range slices.DeleteFunc(c.costliestFirst(), hasNamesake) {
 		isRenamed := func(other string) bool {
-			return ratio(name, other) <= alike && !rival.declares(name) && !c.declares(other)
+			return areAlike(c.stated[name], rival.stated[other]) && !rival.declares(name) && !c.declares(other)
 		}
 		if i := slices.IndexFunc(others, isRenamed); i >= 0 {
 			others = slices.Delete(others, i, i+1)

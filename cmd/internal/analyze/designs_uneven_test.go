@@ -12,9 +12,9 @@ import (
 	"nines/model"
 )
 
-// unevenText returns the note on a comparison of the service shop in some models, or "". The files are a.nines, b.nines and so on.
+// unevenText returns a note on a comparison of the service shop in some models, or "". The files are a.nines, b.nines and so on.
 // They can use lib.nines, which has a db with an SLA.
-func unevenText(t *testing.T, texts ...string) string {
+func unevenText(t *testing.T, code string, texts ...string) string {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("lib.nines", []byte("component db { availability 99.9% repair 1h }"), 0o666); err != nil {
@@ -39,7 +39,9 @@ func unevenText(t *testing.T, texts ...string) string {
 	}
 	var notes []string
 	for _, d := range UnevenNotes(t.Context(), designs, rows) {
-		notes = append(notes, d.Summary, d.Help)
+		if d.Code == code {
+			notes = append(notes, d.Summary, d.Help)
+		}
 	}
 	return strings.Join(notes, " ")
 }
@@ -51,6 +53,7 @@ func TestUnevenNotes(t *testing.T) {
 		selfRun = "component db { fails every 9999h repair 1h }" + shop // down for 1e-4 of the time
 		managed = "component db { availability 99.9% repair 1h }" + shop
 		withCDN = "\ncomponent cdn { availability 99.95% }\nservice shop { needs db, cdn }"
+		deploys = "\nservice shop { needs db  deploys 1/d bad 10% detect 1h rollback 1h }" // more downtime than any db
 		above   = "b.nines would beat a.nines if the availability of db were above about 99.99 %."
 	)
 	for name, c := range map[string]struct {
@@ -114,18 +117,48 @@ func TestUnevenNotes(t *testing.T) {
 			[]string{selfRun, managed, "component db { fails every 99999h repair 1h }" + shop},
 			"b.nines would beat c.nines if the availability of db were above about 99.999 %.",
 		},
-		"two SLAs":      {[]string{managed, "component db { availability 99.99% }" + shop}, ""},
-		"two providers": {[]string{managed, "component rds { availability 99.99% }\nservice shop { needs rds }"}, ""},
-		"no SLA":        {[]string{selfRun, "component db { fails every 99h repair 1h }" + shop}, ""},
-		"minor SLA":     {[]string{selfRun, "component db { fails every 99h repair 1h }" + withCDN}, ""},
+		"behind shared deploys": {
+			[]string{"component db { fails every 9999h repair 1h }" + deploys, "component db { availability 99.9% repair 1h }" + deploys}, above,
+		},
+		"only an added SLA": {[]string{selfRun, "component db { fails every 9999h repair 1h }" + withCDN}, ""},
+		"two SLAs":          {[]string{managed, "component db { availability 99.99% }" + shop}, ""},
+		"two providers":     {[]string{managed, "component rds { availability 99.99% }\nservice shop { needs rds }"}, ""},
+		"no SLA":            {[]string{selfRun, "component db { fails every 99h repair 1h }" + shop}, ""},
+		"minor SLA":         {[]string{selfRun, "component db { fails every 99h repair 1h }" + withCDN}, ""},
 		"only a shared SLA": {
 			[]string{"component db { fails every 9999h repair 1h }" + withCDN, "component db { fails every 99h repair 1h }" + withCDN}, "",
 		},
 		"never repaired": {[]string{"component db { fails every 1y }" + shop, managed}, ""},
 	} {
-		got := unevenText(t, c.texts...)
-		if !strings.Contains(got, c.want) || c.want == "" && got != "" || strings.Count(got, "uneven") > 1 {
+		got := unevenText(t, "N240", c.texts...)
+		if !strings.Contains(got, c.want) || c.want == "" && got != "" || strings.Count(got, "like for like") > 1 {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestIncidentNotes(t *testing.T) {
+	shop := func(clauses string) string {
+		return "component db { fails every 99h repair 1h }\nservice shop { needs db " + clauses + " }"
+	}
+	const deploys = "deploys 1/w bad 1% detect 5m rollback 5m"
+	system := func(clauses string) string {
+		return strings.Replace(shop(clauses), "shop", "api", 1) + "\nsystem shop = series(api, db)"
+	}
+	for want, all := range map[string][][]string{
+		"favors b.nines: bad deploys or other incidents are counted only in a.nines.": {
+			{shop(deploys), shop("")},
+			{shop("fails every 1y repair 4h"), shop(""), shop("no deploys")},
+			{shop("no deploys fails every 1y repair 4h"), shop("")},
+			{system(deploys), system("")},
+			{shop(deploys), shop("") + "\nservice jobs { needs db " + deploys + " }"},
+		},
+		"": {{shop(""), shop("")}, {shop(deploys), shop(deploys)}, {shop(deploys), shop("no deploys")}},
+	} {
+		for _, texts := range all {
+			if got := unevenText(t, "N242", texts...); !strings.Contains(got, want) || want == "" && got != "" {
+				t.Errorf("%q: got %q, want %q", texts, got, want)
+			}
 		}
 	}
 }
@@ -177,7 +210,7 @@ func TestStatedAndListedDowntime(t *testing.T) {
 		t.Fatal(err)
 	}
 	c, _ := Design{Analyzer: a, Evaluation: &Evaluation{}}.contender(t.Context(), found.Results[0])
-	for want, got := range map[float64]float64{2e-5: c.stated["db"], 6e-5: c.downtimeFrom(c.costliestFirst()), 3e-5 + 5e-5: c.listed} {
+	for want, got := range map[float64]float64{2e-5: c.stated["db"], 6e-5: c.downtimeFrom(c.costliestFirst()), 3e-5 + 5e-5: c.unsharedListed(contender{})} {
 		if !(math.Abs(got/model.Year/want-1) < 1e-3) {
 			t.Errorf("got an unavailability of %g, want %g", got/model.Year, want)
 		}
@@ -186,8 +219,8 @@ func TestStatedAndListedDowntime(t *testing.T) {
 
 func TestIsUnevenBeside(t *testing.T) {
 	with := func(listed float64, stated map[string]float64) contender {
-		c := contender{Design: Design{Analyzer: &Analyzer{Model: &compiled.Model{System: &model.System{}}}}, listed: listed, stated: stated}
-		c.downtime.Value = listed + c.downtimeFrom(c.costliestFirst())
+		c := contender{Design: Design{Analyzer: &Analyzer{Model: &compiled.Model{System: &model.System{}}}}, stated: stated}
+		c.listed = map[string]float64{fmt.Sprint("own ", listed): listed, "shared": 1000 + listed}
 		for name := range stated {
 			c.System.Nodes = append(c.System.Nodes, model.Node{Name: name})
 		}

@@ -147,7 +147,7 @@ func ShownCauses(sys *model.System, r model.Result) []model.Cost {
 }
 
 // ComparedCauses is like ShownCauses for the results of several systems. A failover has an entry in all results that
-// wait for it, or in none.
+// wait for it, or in none. A result has no causes if it HasUnknownDowntime.
 func ComparedCauses(systems []*model.System, results []model.Result) (causes [][]model.Cost) {
 	var candidates [][]Failover
 	explained, outlasted := map[string]bool{}, map[string]bool{}
@@ -161,7 +161,11 @@ func ComparedCauses(systems []*model.System, results []model.Result) (causes [][
 	}
 	isJoined := func(f Failover) bool { return explained[f.Standby.Name] && !outlasted[f.Standby.Name] }
 	for i, r := range results {
-		causes = append(causes, JoinFailovers(WithUnseenReplicas(systems[i], r), lists.Filter(candidates[i], isJoined)))
+		var known []model.Cost
+		if !HasUnknownDowntime(r) {
+			known = JoinFailovers(WithUnseenReplicas(systems[i], r), lists.Filter(candidates[i], isJoined))
+		}
+		causes = append(causes, known)
 	}
 	return causes
 }

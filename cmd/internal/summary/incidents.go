@@ -11,30 +11,45 @@ import (
 // typicalIncident is the length of an incident in seconds. It is the entry outage.duration of package figures.
 const typicalIncident = 4 * 3600.0
 
-// CountsOnlyMachines reports whether t is a software service whose model leaves out the most common causes of outages.
-// That is so if none of the services that it needs has deploys, `no deploys` or failures of the whole service.
-func CountsOnlyMachines(sys *model.System, t model.Target) bool {
-	if t.Kind != model.ServiceTarget || judge.HasMission(sys) {
-		return false
-	}
+// Incidents says what a model does about bad deploys and failures of a whole service, the most common causes of outages.
+type Incidents int
+
+const (
+	IncidentsLeftOut Incidents = iota
+	IncidentsCounted
+	IncidentsRuledOut // by `no deploys`
+)
+
+// IncidentsOf returns what the model does about the incidents of t and of the services that it needs.
+func IncidentsOf(sys *model.System, t model.Target) Incidents {
 	hard := sys.Hard()
 	needed := hard.Below(t.Node)
-	for _, service := range sys.Targets {
-		if needed[service.Node] && service.NoDeploys {
-			return false
-		}
-	}
 	for _, d := range sys.Deploys {
 		if needed[d.Service] && d.During == nil { // the drops of a maintenance are no deploys
-			return false
+			return IncidentsCounted
 		}
 	}
-	var components []*model.Part
 	for _, i := range hard.Inside(t.Node) {
-		switch p := &sys.Parts[i]; {
-		case p.Kind == model.BadDeploy || isServiceFailure(sys, p):
-			return false
-		case p.Kind == model.Component && len(p.Modes) > 0:
+		if p := &sys.Parts[i]; p.Kind == model.BadDeploy || isServiceFailure(sys, p) {
+			return IncidentsCounted
+		}
+	}
+	for _, service := range sys.Targets {
+		if needed[service.Node] && service.NoDeploys {
+			return IncidentsRuledOut
+		}
+	}
+	return IncidentsLeftOut
+}
+
+// CountsOnlyMachines reports whether t is a software service whose model leaves out its incidents.
+func CountsOnlyMachines(sys *model.System, t model.Target) bool {
+	if t.Kind != model.ServiceTarget || judge.HasMission(sys) || IncidentsOf(sys, t) != IncidentsLeftOut {
+		return false
+	}
+	var components []*model.Part
+	for _, i := range sys.Hard().Inside(t.Node) {
+		if p := &sys.Parts[i]; p.Kind == model.Component && len(p.Modes) > 0 {
 			components = append(components, p)
 		}
 	}

@@ -83,6 +83,33 @@ func Joint(variants []Story) Story {
 	return joint
 }
 
+// ComparedService returns the service by which several files are compared: the lead of the first, unless the leads differ
+// and exactly one service has an SLO in every file. It needs only the Subjects and the System of each story.
+func ComparedService(files []Story) string {
+	first := files[0]
+	if !slices.ContainsFunc(files, func(s Story) bool { return s.Lead != first.Lead }) {
+		return first.Lead
+	}
+	shared := first.servicesWithSLO()
+	for _, s := range files[1:] {
+		own := s.servicesWithSLO()
+		shared = lists.Filter(shared, func(name string) bool { return slices.Contains(own, name) })
+	}
+	if len(shared) == 1 {
+		return shared[0]
+	}
+	return first.Lead
+}
+
+func (s Story) servicesWithSLO() (names []string) {
+	for _, q := range s.System.Requirements {
+		if judge.IsSLO(s.System, &q) {
+			names = append(names, s.ServiceOf(&q))
+		}
+	}
+	return lists.Unique(names)
+}
+
 // Missed returns the verdicts on the missed requirements.
 func (s Story) Missed() []model.Verdict {
 	return lists.Filter(s.Verdicts, func(v model.Verdict) bool { return v.Status == model.Fail })

@@ -116,3 +116,24 @@ func TestManyContenders(t *testing.T) {
 		}
 	}
 }
+
+func TestComparedService(t *testing.T) {
+	file := func(lead, requirements string) Story {
+		const services = "service a { availability 99% }\nservice b { availability 99% }\nservice c { availability 99% }\n"
+		return Story{Subjects: Subjects{Lead: lead}, System: loadSystem(t, services+requirements)}
+	}
+	for name, c := range map[string]struct {
+		files []Story
+		want  string
+	}{
+		"the same lead":   {[]Story{file("a", "slo b 90%"), file("a", "slo b 90%")}, "a"},
+		"one shared SLO":  {[]Story{file("a", "slo a 90%\nslo b 90%\nslo b 80%"), file("c", "slo b 90%")}, "b"},
+		"two shared SLOs": {[]Story{file("a", "slo b 90%\nslo c 90%"), file("c", "slo b 90%\nslo c 90%")}, "a"},
+		"not in all":      {[]Story{file("a", "slo b 90%"), file("b", "slo b 90%"), file("b", "")}, "a"},
+		"not an SLO":      {[]Story{file("a", "require b.mttf >= 1d"), file("b", "require b.mttf >= 1d")}, "a"},
+	} {
+		if got := ComparedService(c.files); got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}

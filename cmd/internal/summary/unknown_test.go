@@ -24,3 +24,15 @@ func TestWithoutUnknownShares(t *testing.T) {
 		}
 	}
 }
+
+func TestComparedCausesOfUnknownDowntime(t *testing.T) {
+	const hour = 3600
+	var results []model.Result
+	for _, low := range []float64{2 * hour, 0.01 * hour} {
+		down := model.Value{Measure: model.Downtime, Method: model.Simulated, Value: 3 * hour, Bounded: true, Low: low, High: 4 * hour}
+		results = append(results, model.Result{Values: []model.Value{down}, Budget: []model.Cost{{Share: 1}}})
+	}
+	if got := ComparedCauses([]*model.System{nil, nil}, results); len(got[0]) != 1 || got[1] != nil {
+		t.Errorf("got %v, want causes only for the first", got)
+	}
+}

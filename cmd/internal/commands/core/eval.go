@@ -47,7 +47,8 @@ fail, whether they meet their requirements, and what causes their downtime.
 It solves the model exactly where it can, and otherwise estimates or simulates.
 
 Several files are compared in one table, with the first as the base. The table
-shows the service of --system, or else the main service of the first file.
+shows the service of --system, or else their common main service, the only one
+with an SLO in every file, or the main service of the first file.
 Several Open-PSA files are one fault tree.
 
 eval exits with 0 even if a requirement is missed. Use nines check in CI.`,

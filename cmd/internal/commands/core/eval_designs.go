@@ -27,7 +27,7 @@ func evalDesigns(p *cli.Program, files []string, f *evalFlags) error {
 		}
 	}
 	if services == nil {
-		services = []string{designs[0].Evaluation.Subjects.Lead}
+		services = []string{analyze.ComparedService(p.Ctx, designs)}
 	}
 	r, err := present.Designs(p.Ctx, designs, services)
 	if err != nil {

@@ -86,8 +86,8 @@ func ComparedServices(list []Design, selected []string) (names []string) {
 	return names
 }
 
-// chooseSections shows the selected services. Otherwise it shows the lead of the first file, or of the scenarios of one
-// file the first service of the story that differs between them.
+// chooseSections shows the selected services. Otherwise it shows the joint lead of several files, or of the scenarios of
+// one file the first service of the story that differs between them.
 func chooseSections(list []Design, selected []string) (shown, others []section) {
 	all := comparedSections(list)
 	isOneService := len(selected) <= 1 && ComparesFiles(list)
@@ -95,6 +95,8 @@ func chooseSections(list []Design, selected []string) (shown, others []section) 
 		service := list[0].Story.Lead
 		if len(selected) == 1 {
 			service = selected[0]
+		} else if isOneService {
+			service = JointStory(list).Lead
 		}
 		outcomes := outcomesOrLeads(list, service)
 		isService := func(o outcome) bool { return o.target.Name == service }

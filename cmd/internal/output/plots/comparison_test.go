@@ -213,3 +213,22 @@ func TestLabelsOfComparedFailures(t *testing.T) {
 		}
 	}
 }
+
+// TestComparisonOfUnknownDowntime checks that a downtime with a useless range gets neither causes nor a share.
+func TestComparisonOfUnknownDowntime(t *testing.T) {
+	const hour = 3600
+	design := func(name string, low, high float64) Design {
+		d := designWith(name, name, "shop")
+		down := model.Value{Measure: model.Downtime, Method: model.Simulated, Value: 0.9 * high, Bounded: true, Low: low, High: high}
+		d.Results[0].Values = append(d.Results[0].Values, down)
+		d.Results[0].Budget = []model.Cost{{Name: "db", Cause: model.ComponentCause, Share: 1}}
+		return d
+	}
+	worse := design("b", 8*hour, 10*hour)
+	for low, isKnown := range map[float64]bool{1.6 * hour: true, 0.01 * hour: false} {
+		g := Comparison([]Design{design("a", low, 2*hour), worse}, nil)
+		if strings.Contains(g.Finding, "%") != isKnown || (g.Bars[0].Segments != nil) != isKnown || g.Bars[1].Segments == nil {
+			t.Errorf("from %g s: got %q and %+v", low, g.Finding, g.Bars)
+		}
+	}
+}

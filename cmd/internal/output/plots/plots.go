@@ -217,7 +217,7 @@ func JointStory(list []Design) summary.Story {
 	}
 	joint := summary.Joint(stories)
 	if ComparesFiles(list) {
-		joint.Lead = stories[0].Lead
+		joint.Lead = summary.ComparedService(stories)
 	} else if missed := joint.Missed(); missed != nil && joint.Lead != stories[0].Lead {
 		joint.Lead = joint.ServiceOf(missed[0].Requirement)
 		joint.Services = lists.Unique(append([]string{joint.Lead}, joint.Services...))

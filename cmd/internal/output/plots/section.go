@@ -174,7 +174,8 @@ func (s section) finding(namesService bool) string {
 		change, _ = s.change(rival)
 	}
 	amount := timeText(sizeOf(change))
-	if share := math.Abs(change.Value) / rival.downtime.Value; share >= 0.01 && share < 0.995 {
+	isKnown := !summary.HasUnknownDowntime(winner.result) && !summary.HasUnknownDowntime(rival.result)
+	if share := math.Abs(change.Value) / rival.downtime.Value; isKnown && share >= 0.01 && share < 0.995 {
 		amount += " (" + summary.WholePercent(share) + ")"
 	}
 	rank := "is the most available"

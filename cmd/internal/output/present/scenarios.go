@@ -5,6 +5,8 @@ import (
 
 	"nines/cmd/internal/analyze"
 	"nines/cmd/internal/output/report"
+	"nines/cmd/internal/words/lists"
+	"nines/model"
 )
 
 // Scenarios returns the report of `eval --scenario all`: the results of the model as written, and their comparison with
@@ -69,10 +71,9 @@ func compareDesigns(ctx context.Context, designs []analyze.Design, reports []rep
 		for i, s := range list {
 			r.AddRow(service, &reports[i], newScenario(s))
 		}
-		if r.Diagnostics == nil { // One caveat is enough for all services.
-			r.Diagnostics = analyze.UnevenNotes(ctx, designs, list)
-		}
+		r.Diagnostics = append(r.Diagnostics, analyze.UnevenNotes(ctx, designs, list)...)
 	}
+	r.Diagnostics = lists.UniqueBy(r.Diagnostics, func(d model.Diagnostic) string { return d.Code }) // one for all services
 	return r, nil
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/output/layout"
+	"nines/cmd/internal/summary"
 	"nines/cmd/internal/words/lists"
 	"nines/cmd/internal/words/quantity"
 	"nines/model"
@@ -235,8 +236,12 @@ func (d *Diff) hasChangedReplicas(c cutChange) bool {
 }
 
 // singlePointShifts returns, by the identifier of each single point of failure, how many more seconds of downtime per
-// year it would cause on its own in the new version. It returns nil unless all their probabilities are known.
+// year it would cause on its own in the new version. It returns nil unless all their probabilities are known, and
+// both downtimes are precise enough to print.
 func singlePointShifts(was, is *model.Explanation) map[string]float64 {
+	if summary.HasUnknownDowntime(was.Result) || summary.HasUnknownDowntime(is.Result) {
+		return nil
+	}
 	shifts := map[string]float64{}
 	for _, s := range is.Singles {
 		shifts[s.String()] += s.Probability * s.Failing * is.Target.Year()

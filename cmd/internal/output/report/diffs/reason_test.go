@@ -1,6 +1,10 @@
 package diffs
 
-import "testing"
+import (
+	"testing"
+
+	"nines/model"
+)
 
 // TestEditInWords checks the reason of a pull request comment for each kind of edit. The user's text stays inside code
 // spans.
@@ -39,5 +43,17 @@ func TestEditInWords(t *testing.T) {
 		if got := (Change{Kind: "service", Name: "api", How: howChanged, Lines: lines}).sentence(); got != want {
 			t.Errorf("%q: got %q, want %q", lines, got, want)
 		}
+	}
+}
+
+func TestShiftsOfUnknownDowntime(t *testing.T) {
+	const hour = 3600
+	from := func(low float64) *model.Explanation {
+		down := model.Value{Measure: model.Downtime, Method: model.Simulated, Value: 3 * hour, Bounded: true, Low: low, High: 4 * hour}
+		return &model.Explanation{Result: model.Result{Values: []model.Value{down}}}
+	}
+	known, unknown := from(2*hour), from(0.01*hour)
+	if singlePointShifts(known, known) == nil || singlePointShifts(known, unknown) != nil || singlePointShifts(unknown, known) != nil {
+		t.Error("the shifts must be known only if both downtimes are")
 	}
 }
