@@ -34,6 +34,10 @@ func writeDesigns(t *testing.T) {
 		"mttf.nines":    db + "service shop { needs db }\nslo shop 99%\nrequire shop.mttf >= 1y",
 		"jobs.nines":    db + "service shop { needs any of db x 2 }\nservice jobs { fails every 9h repair 1h }\nslo shop 99.92%\nslo jobs 99.92%",
 		"typo.nines":    db + "service shop { needs any of db x 2 }\nslo shop 99.92%\nrequire shop.mtff >= 1y",
+		"mail.nines":    "external mail { availability 99.9% repair 1h }\nservice shop { needs mail }",
+		"partly.nines":  db + "component lb { fails every 999h repair 1h }\nservice shop { needs db, lb }",
+		"deploys.nines": "model \"Deployed\"\n" + db + "service shop { needs db  deploys 1/w bad 1% detect 5m rollback 5m }",
+		"side.nines":    db + "service api { needs db }\nsystem shop = series(api, db)\nslo shop 99%\nrequire api.mttf >= 1y",
 		"capped.nines":  db + "service shop { needs db }\nrequire shop.cost <= 150/mo",
 	} {
 		if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
@@ -47,23 +51,97 @@ func TestReviewConclusion(t *testing.T) {
 	writeDesigns(t)
 	for t, c := range modeltest.Rows(t, 1, []struct{ args, want string }{
 		{"single.nines pair.nines managed.nines", "pair.nines and managed.nines meet the SLO of 99.92 %, while single.nines misses it."},
-		{"single.nines pair.nines --to 99%", "Every design meets the target of 99 %."},
-		{"unset.nines managed.nines --to 99.99%", "Every design misses the target of 99.99 %."},
+		{"single.nines pair.nines --to 99%", "For shop, every design meets the target of 99 % today."},
+		{"unset.nines managed.nines --to 99.99%", "no design meets the target of 99.99 % today, but every design can meet it with its plan."},
 		{"strict.nines pair.nines", "pair.nines meets its own requirements, while strict.nines misses its own requirements."},
 		{"pair.nines unset.nines", "pair.nines meets the SLO of 99.92 %. No SLO is set in unset.nines."},
 		{"unset.nines parts.nines", "No SLO is set for shop."},
 		{"unset.nines inner.nines", "No SLO is set for shop."},
-		{"unset.nines renamed.nines --to 99.99%", "Every design misses the target of 99.99 %."},
-		{"unset.nines inner.nines --system edge", "inner.nines misses the SLO of 99 %."},
+		{"unset.nines renamed.nines --to 99.99% --keep db", "For shop, every design misses the target of 99.99 %."},
+		{"unset.nines inner.nines --system edge", "For edge, inner.nines misses the SLO of 99 %."},
 		{"pair.nines risky.nines", "pair.nines meets the SLO of 99.92 %, while risky.nines is at risk of missing it."},
 		{"pair.nines mttf.nines", "pair.nines meets its own requirements, while mttf.nines misses its own requirements."},
 		{"pair.nines jobs.nines", "pair.nines meets its own requirements, while jobs.nines misses its own requirements."},
 		{"pair.nines typo.nines", "pair.nines meets its own requirements, while typo.nines may miss its own requirements. In typo.nines, 1 requirement was not checked"},
-		{"single.nines managed.nines --to 99.9999%", "Every design misses the target of 99.9999 %."},
-		{"mission.nines mission.nines", "Every design meets “shop.reliability >= 90%”."},
+		{"single.nines managed.nines --to 99.9999%", "every design misses the target of 99.9999 %."},
+		{"mission.nines mission.nines", "every design meets “shop.reliability >= 90%”."},
 	}) {
 		if screen := firstScreen(page(t, strings.Fields(c.args)...)); !strings.Contains(screen, " "+c.want) {
 			t.Errorf("%s: got %q, want %q", c.args, screen, c.want)
+		}
+	}
+}
+
+// TestReviewFirstScreen checks what a reader needs to decide. A second db leaves 1e-6 of the time, and 30 s of every 999 h.
+func TestReviewFirstScreen(t *testing.T) {
+	writeDesigns(t)
+	for _, c := range []struct{ args, want string }{
+		{"single.nines pair.nines --to 99.99%", `single.nines 8.76 h ✗ missed 4.9\d min ✓ met 100 → 200 add a second db pair.nines 31.5 s ✓ met 200 none Today Missed`},
+		{"renamed.nines partly.nines --to 99.85%", `partly.nines \(shop\) 17.5 h ✗ missed .* ✓ met over 100 → over \d00 add`},
+		{"mail.nines unset.nines --to 99.99% --keep db", `✓ met add an independent fallback for mail unset.nines 8.76 h ✗ missed 100 no plan`},
+		{"risky.nines typo.nines --to 99.92%", `1 requirement was not checked.* ✓ at risk none \(5\d[^)]* % chance of being met\)`},
+		{"risky.nines --to 99.92%", `Target of 99.92 % at risk\. .* \(5\d[^)]* % chance of being met\).* at risk not counting the target`},
+		{"single.nines strict.nines pair.nines", `add --to 99.99% to the command`},
+		{"pair.nines unset.nines deploys.nines", `add --to 99.9% to the command.* deploys.nines Deployed 99.* N242`},
+	} {
+		if screen := firstScreen(page(t, strings.Fields(c.args)...)); !regexp.MustCompile(c.want).MatchString(screen) {
+			t.Errorf("%s: got %q, want %q", c.args, screen, c.want)
+		}
+	}
+	for _, files := range []string{"unset.nines mission.nines", "pair.nines pair.nines"} {
+		if screen := firstScreen(page(t, strings.Fields(files)...)); strings.Contains(screen, "--to") {
+			t.Errorf("%s has no target to suggest, but got %q", files, screen)
+		}
+	}
+}
+
+// TestReviewSections checks that each design says what it leaves out, calls the target no SLO, and refers to no line.
+func TestReviewSections(t *testing.T) {
+	writeDesigns(t)
+	text := page(t, "typo.nines", "deploys.nines", "--to", "99.99%")
+	for id, want := range map[string]bool{"design-1": true, "design-2": false} {
+		if got := strings.Contains(withoutMarkup(sectionOf(text, id)), "Not counted bad deploys"); got != want {
+			t.Errorf("%s says that it leaves out deploys: %t", id, got)
+		}
+	}
+	_, body, _ := strings.Cut(text, "<body>")
+	if found := regexp.MustCompile(`line \d|slo shop 99.99%`).FindString(body); found != "" || sectionOf(text, "today") == "" {
+		t.Errorf("the page has %q, or lacks the table of eval", found)
+	}
+}
+
+func TestReportKeep(t *testing.T) {
+	writeDesigns(t)
+	for _, args := range []string{"single.nines", "unset.nines", "unset.nines --to 99.99%"} {
+		text := withoutMarkup(page(t, strings.Fields(args+" --keep db")...))
+		if strings.Contains(strings.ToLower(text), "add a second db") || !strings.Contains(text, "With --keep") {
+			t.Errorf("%s changes db, or does not say why it lacks fixes", args)
+		}
+	}
+	for args, want := range map[string]string{
+		"unset.nines mail.nines --keep mali": "of any design.\n  = help: Did you mean `mail`?",
+		"unset.nines --keep mail":            "of the model",
+		"unset.nines --to 4":                 "'4 nines'",
+		"unset.nines --to 99.9":              "write 99.9%",
+	} {
+		if code, _, stderr := run(strings.Fields("report " + args)...); code != 2 || !strings.Contains(stderr, want) {
+			t.Errorf("%s: got the exit code %d:\n%s", args, code, stderr)
+		}
+	}
+}
+
+// TestComparedService checks that every output compares the service with the SLO, although one file leads with another.
+func TestComparedService(t *testing.T) {
+	writeDesigns(t)
+	for command, want := range map[string]string{
+		"eval":                         "shop in each file",
+		"eval --format json":           `"compared": "shop"`,
+		"report":                       "For shop, ",
+		"plot -o -":                    "shop: downtime of 2 options",
+		"plot -o - --kind reliability": ">shop",
+	} {
+		if _, stdout, stderr := run(strings.Fields(command + " side.nines pair.nines")...); !strings.Contains(stdout, want) {
+			t.Errorf("%s lacks %q: %.2000s%s", command, want, stdout, stderr)
 		}
 	}
 }
@@ -114,6 +192,8 @@ func TestReportHasPlanOfImprove(t *testing.T) {
 			t.Errorf("%s starts with %q", file, screen)
 		}
 		for _, row := range markdownRows(t, "improve", file, "--to", "99.999%") {
+			row = strings.Replace(row, "slo shop 99.999%", "the target for shop", 1)
+			row = regexp.MustCompile(` line \d+$`).ReplaceAllString(row, "") // A review has no source.
 			for _, section := range []string{sectionOf(review, id), sectionOf(alone, "plan")} {
 				if !strings.Contains(withoutMarkup(section), row) {
 					t.Errorf("%s: %q is not in %q", file, row, withoutMarkup(section))

@@ -136,6 +136,17 @@ func isBarePercentage(s string) bool {
 	return err == nil && number > 1 && number < 100
 }
 
+// An Availability is a Share that users may think of in nines.
+type Availability struct{ Share }
+
+// Set is like Share.Set, but takes a small number for a number of nines without its unit.
+func (p *Availability) Set(s string) error {
+	if number, err := strconv.ParseFloat(s, 64); err == nil && number >= 1 && number < 10 {
+		return exit.Usage("If you mean a number of nines, write '"+s+" nines'.", "Expected an availability, such as 99.9%%.")
+	}
+	return p.Share.Set(s)
+}
+
 // A Memory is a flag whose value is a number of bytes above zero. It is zero if the flag is not set.
 type Memory struct {
 	Bytes int64

@@ -24,7 +24,8 @@ type reportFlags struct {
 	sampleFlags
 	flags    *pflag.FlagSet // all flags of the command, from which commandLine reads their texts
 	simulate bool           // add simulated distributions of downtime and outage length
-	to       flagtype.Share // the availability to reach
+	to       flagtype.Availability
+	keep     []string // the names of what a plan must not change
 }
 
 // ReportCommand defines `nines report`.
@@ -39,8 +40,9 @@ to do next. The details follow: requirements, causes of downtime, a plan to
 reach the SLO, architecture diagrams, all services, risk over time, and inputs.
 
 Several files are compared on one page, with the same service and base as in
-nines eval. It says which designs meet their requirements, or the target of
---to, and shows the causes, single points of failure, cost and diagram of each.
+nines eval. It says which designs meet their requirements, and shows the causes,
+cost and diagram of each. With --to, it opens with the designs that meet that
+target today or with a plan. A name in --keep must be in at least one design.
 
 The page needs no network and no JavaScript, so you can email it or print it.
 
@@ -55,6 +57,8 @@ report exits with 0 even if a requirement is missed. Use nines check in CI.`,
 	f.flags = c.Flags()
 	f.flags.BoolVar(&f.simulate, "simulate", false, "add a typical year, and simulated distributions of downtime and outage length")
 	f.flags.Var(&f.to, "to", "show the plan of nines improve that reaches the availability `P`, such as 99.99%")
+	f.flags.StringArrayVar(&f.keep, "keep", nil,
+		"make plans that leave the component, service or scenario `NAME` alone (repeatable)")
 	f.sampleFlags.bind(c)
 	f.LimitFlags.Bind(c)
 	f.BindFile(c)
@@ -71,7 +75,7 @@ func writeReport(p *cli.Program, files []string, f *reportFlags) error {
 	if err := f.sampleFlags.check(); err != nil {
 		return err
 	}
-	opts := present.PageOptions{Simulate: f.simulate, Runs: f.runs, Window: f.window.Seconds, Allowed: f.to.Complement()}
+	opts := present.PageOptions{Simulate: f.simulate, Runs: f.runs, Window: f.window.Seconds, Allowed: f.to.Complement(), Keep: f.keep}
 	if len(load.GroupByModel(files)) > 1 {
 		return writeReview(p, files, f, opts)
 	}
@@ -127,7 +131,7 @@ func (f *reportFlags) commandLine(files []string) string {
 	for _, file := range files {
 		words = append(words, shell.File(file))
 	}
-	words = append(words, f.flagWords("scenario", "set", "system", "at", "mission", "to")...)
+	words = append(words, f.flagWords("scenario", "set", "system", "at", "mission", "to", "keep")...)
 	if f.simulate {
 		words = append(words, "--simulate")
 		words = append(words, f.flagWords("runs", "window")...)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/analyze"
+	"nines/cmd/internal/analyze/planning"
 	"nines/cmd/internal/input/compiled"
 	"nines/cmd/internal/output/chart"
 	"nines/cmd/internal/output/report"
@@ -15,18 +16,22 @@ import (
 )
 
 // Review calculates the content of the HTML report on several designs. It compares the given services or, if that is nil,
-// the lead of the first design. It sets the Evaluation of each design.
+// the analyze.ComparedService. It sets the Evaluation of each design.
 func Review(ctx context.Context, designs []analyze.Design, services []string, opts PageOptions) (*webpage.Review, error) {
 	ctx, stop := context.WithCancel(ctx) // ends the work on other cores
 	defer stop()
+	builders, err := decideDesigns(ctx, designs, opts)
+	if err != nil {
+		return nil, err
+	}
+	if services == nil {
+		services = []string{analyze.ComparedService(ctx, designs)}
+	}
 	review := &webpage.Review{}
-	var builders []*designBuilder
 	var reports []report.Report
-	for i, d := range designs {
-		b := &designBuilder{compared: services}
-		b.pageBuilder = pageBuilder{Analyzer: d.Analyzer, opts: opts, page: &webpage.Page{}, risks: d.StartRisks(ctx)}
-		page, err := b.build(ctx, report.FileName(d.Name())+", ", []pageStep{
-			{"evaluating", b.evaluate},
+	for i, b := range builders {
+		b.compared = services
+		page, err := b.build(ctx, report.FileName(b.Name())+", ", []pageStep{
 			{"checking requirements", b.addComparedVerdicts},
 			{"summarizing", b.addResults},
 			{"looking for causes", b.addComparedCauses},
@@ -37,18 +42,12 @@ func Review(ctx context.Context, designs []analyze.Design, services []string, op
 		if err != nil {
 			return nil, err
 		}
-		services = b.compared
 		designs[i].Evaluation = &analyze.Evaluation{Results: b.results, Verdicts: b.verdicts, Subjects: page.Story.Subjects}
 		review.Designs = append(review.Designs, webpage.Design{Page: page, Services: b.shown})
-		builders = append(builders, b)
 		reports = append(reports, *page.Answer)
 	}
-	var err error
 	if review.Table, err = compareDesigns(ctx, designs, reports, services); err != nil {
 		return nil, err
-	}
-	for _, d := range review.Designs {
-		review.Table.SetTarget(d.Answer.File, d.Target)
 	}
 	review.Charts, err = designCharts(ctx, builders, services, review.Table.Tables())
 	return review, err
@@ -57,22 +56,39 @@ func Review(ctx context.Context, designs []analyze.Design, services []string, op
 // A designBuilder gathers the part of a review that is about one design.
 type designBuilder struct {
 	pageBuilder
-	compared []string // the services of the review; nil until the first design has chosen its lead
+	decision *analyze.Decision
+	compared []string // the services of the review
 	shown    []string // those services, with the design's own lead in place of any that it lacks
 }
 
-// addComparedVerdicts decides the requirements and the target, and makes the page lead with the first compared service.
-func (b *designBuilder) addComparedVerdicts(ctx context.Context) error {
-	decision, err := b.decide(ctx)
-	if err != nil {
-		return err
+// decideDesigns returns a builder for each design. It has decided the requirements, on which the compared service depends.
+func decideDesigns(ctx context.Context, designs []analyze.Design, opts PageOptions) (builders []*designBuilder, err error) {
+	var analyzers []*analyze.Analyzer
+	for _, d := range designs {
+		analyzers = append(analyzers, d.Analyzer)
 	}
+	if err := planning.CheckKeepAmong(opts.Keep, analyzers...); err != nil {
+		return nil, err
+	}
+	for _, a := range analyzers {
+		b := &designBuilder{pageBuilder: pageBuilder{Analyzer: a, opts: opts, page: &webpage.Page{}, risks: a.StartRisks(ctx)}}
+		a.Progress().Begin(report.FileName(a.Name()) + ", evaluating")
+		if err := b.evaluate(ctx); err != nil {
+			return nil, err
+		}
+		if b.decision, err = b.decide(ctx); err != nil {
+			return nil, err
+		}
+		builders = append(builders, b)
+	}
+	return builders, nil
+}
+
+// addComparedVerdicts adds the verdicts, decides the target, and makes the page lead with the first compared service.
+func (b *designBuilder) addComparedVerdicts(ctx context.Context) error {
 	lead := b.page.Story.Lead
 	if lead == "" {
 		return analyze.NothingToCompare(b.Name())
-	}
-	if b.compared == nil {
-		b.compared = []string{lead}
 	}
 	for _, name := range b.compared {
 		if !slices.Contains(compiled.TargetNames(b.System.Targets), name) {
@@ -82,7 +98,7 @@ func (b *designBuilder) addComparedVerdicts(ctx context.Context) error {
 	}
 	b.page.Story = b.LeadWith(b.shown[0])
 	b.page.Lead = b.shown[0]
-	b.addVerdicts(ctx, decision)
+	b.addVerdicts(ctx, b.decision)
 	return b.addTarget(ctx, b.shown)
 }
 
@@ -109,7 +125,7 @@ func designCharts(ctx context.Context, builders []*designBuilder, services []str
 		v.Story = verdict.WithRisks(b.page.Story)
 		if b.page.Target != nil { // The chart marks the target, as the conclusion does.
 			v.HasTarget = true
-			v.Story = b.onTarget
+			v.Story = verdict.WithRisks(b.onTarget)
 			v.System = b.onTarget.System
 		}
 		v.Changes = map[string]*model.Value{}

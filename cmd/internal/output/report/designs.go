@@ -40,15 +40,6 @@ func (d *Designs) AddRow(compared string, r *Report, s Scenario) {
 	d.Rows = append(d.Rows, designRow{File: r.File, Compared: compared, scenarioResult: row})
 }
 
-// SetTarget gives the rows of a file their verdicts on the target of `report --to`.
-func (d *Designs) SetTarget(file string, verdicts []Requirement) {
-	for i, row := range d.Rows {
-		if row.File == file {
-			d.Rows[i].target = lists.Filter(verdicts, func(q Requirement) bool { return q.Name == row.Name })
-		}
-	}
-}
-
 // ShowAll makes a comparison that was read from JSON show every range.
 func (d *Designs) ShowAll() { d.Complete = true }
 
@@ -107,7 +98,7 @@ func (d *Designs) diagnostics() []model.Diagnostic {
 func (d *Designs) atRisk(row designRow) []string {
 	i := slices.IndexFunc(d.Reports, func(r Report) bool { return r.File == row.File })
 	var texts []string
-	for _, q := range slices.Concat(row.target, row.SLOs, row.Others) {
+	for _, q := range slices.Concat(row.SLOs, row.Others) {
 		if i >= 0 && d.Reports[i].RowOf(&q).AtRisk() {
 			texts = append(texts, q.DisplayText())
 		}

@@ -128,11 +128,3 @@ func TestScenarioSeed(t *testing.T) {
 		}
 	}
 }
-
-func TestTargetOfDesigns(t *testing.T) {
-	d := twoDesigns()
-	d.SetTarget("b.nines", []Requirement{{Name: "shop", Status: model.Pass}, {Name: "store", Status: model.Fail}})
-	if a, b := d.Rows[0].targetText(), d.Rows[1].targetText(); a != "" || !strings.HasSuffix(b, " missed") {
-		t.Errorf("got %q and %q, want only b.nines to have a verdict", a, b)
-	}
-}

@@ -56,10 +56,10 @@ func FileName(file string) string {
 const LinePrefix = "line "
 
 // PlaceText returns the line of a position, with the name of the file if that is not the model itself. It returns ""
-// for a position without a line.
+// for a position without a line, or with NoPlaces.
 func (r *Report) PlaceText(pos model.Pos) string {
 	switch {
-	case pos.Line == 0:
+	case pos.Line == 0 || r.NoPlaces:
 		return ""
 	case pos.File != r.File && !r.FaultTree:
 		return safe.Text(fmt.Sprintf("%s:%d", pos.File, pos.Line))

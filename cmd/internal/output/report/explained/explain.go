@@ -384,6 +384,7 @@ func (v TargetView) describe() summary.Summary {
 	options := summary.Options{Timed: v.Timed || judge.HasMission(v.System), Detail: v.Detail()}
 	if len(v.System.Nodes) > 0 { // Describe needs the dependency graph
 		service = summary.Describe(v.System, v.Result)
+		options.OnlyMachines = v.OnPage && summary.CountsOnlyMachines(v.System, v.Target)
 	}
 	probability := v.probabilityText(v.Down) // "" if it is unknown
 	oneLine := func(answer string) summary.Summary {

@@ -55,12 +55,9 @@ func withCode(message string) raw {
 	return raw(strings.Join(pieces, ""))
 }
 
-// lineLink refers to a line of the model, with a link if the page shows that line. It writes nothing for line 0.
+// lineLink links to a line of the model, if the page shows that line.
 func (b *markup) lineLink(line int) {
-	switch {
-	case line > b.sourceLines:
-		b.put("line %d", line)
-	case line > 0:
+	if 0 < line && line <= b.sourceLines {
 		b.put(`<a href="#L%d">line %d</a>`, line, line)
 	}
 }
@@ -204,7 +201,7 @@ func (b *markup) facts(list []fact) {
 	}
 	b.put("<dl>\n")
 	for _, f := range list {
-		b.put("<dt>%s</dt><dd>%s", f.Label, f.Text)
+		b.put("<dt>%s</dt><dd>%s", f.Label, withCode(f.Text))
 		b.putIfSet(` <span class="muted">%s</span>`, f.Definition)
 		b.put("</dd>\n")
 	}
@@ -331,6 +328,7 @@ func (b *markup) cell(c *cell, isHeading bool) {
 		b.putIfSet(` class="%s"`, c.Class)
 		b.put(">")
 		b.cellContent(c)
+		b.putIfSet(` <small class="muted">%s</small>`, c.Title)
 		b.put("</th>")
 	default:
 		b.put("<td")

@@ -31,17 +31,30 @@ type Design struct {
 	Services []string // those that are compared
 }
 
-// HTML writes the review: a conclusion, the table and the chart, and then a section for each design.
+// HTML writes the review: a conclusion, a table and the chart, and then a section for each design. With a target, the
+// table is that of the plans, and the table of eval starts the details.
 func (r *Review) HTML(w io.Writer) error {
 	tables := r.Table.Tables()
 	v := &pageData{Page: &Page{Version: r.Version, Command: r.Command}, shades: map[chart.Shade]bool{}}
 	v.Title = fmt.Sprintf("%d designs for %s", len(r.Designs), r.subject())
 	v.Subtitle = strings.Join(tables[0].InputPhrases(), " · ")
 	v.Summary = firstScreen{Conclusion: r.conclusion(), Footnote: predictionNotice}
+	var table []block
+	var misses []fact
 	for _, t := range tables {
-		v.Summary.Comparison = append(v.Summary.Comparison, comparisonBlocks(t)...)
+		table = append(table, comparisonBlocks(t, r.Designs)...)
+		for _, sentence := range t.ScenarioMisses() {
+			misses = append(misses, fact{Label: "Today", Text: sentence})
+		}
 	}
-	v.Summary.Comparison = slices.Concat(v.Summary.Comparison, r.caveats(), v.figures(r.Charts))
+	if r.hasTarget() {
+		v.addSection("today", "All designs today", table)
+		table = append(r.planBlocks(), block{Facts: lists.Unique(misses)})
+	} else {
+		v.Summary.Conclusion.ActionLabel = "For a plan for each design:"
+		v.Summary.Conclusion.Action = r.targetAdvice(tables[0])
+	}
+	v.Summary.Comparison = slices.Concat(table, r.caveats(), v.figures(r.Charts))
 	for i, d := range r.Designs {
 		own := &pageData{Page: d.Page, shades: v.shades}
 		own.addSection(fmt.Sprint("design-", i+1), d.title(), own.designBlocks())
@@ -53,10 +66,11 @@ func (r *Review) HTML(w io.Writer) error {
 // subject names the compared services.
 func (r *Review) subject() string {
 	var labels []string
-	for _, name := range r.Designs[0].Services {
-		labels = append(labels, r.Designs[0].Answer.ServiceLabel(name))
+	for _, row := range r.Table.Rows {
+		i := slices.IndexFunc(r.Designs, func(d Design) bool { return slices.Contains(d.Services, row.Compared) })
+		labels = append(labels, r.Designs[i].Answer.ServiceLabel(row.Compared))
 	}
-	return lists.And(labels)
+	return lists.And(lists.Unique(labels))
 }
 
 func (d Design) file() string { return report.FileName(d.Answer.File) }
@@ -133,16 +147,20 @@ func (d Design) statusOf(q *report.Requirement) model.Status {
 // hasUnchecked reports whether d is judged by its own requirements, and one of them has an error.
 func (d Design) hasUnchecked() bool { return d.Target == nil && d.uncheckedSentence() != "" }
 
+// metWithPlan is the verdict on a design that needs its plan to meet the target.
+const metWithPlan model.Status = "met with its plan"
+
 // standings has the verdicts on a design in the order of the conclusion, from the best to the worst.
 var standings = []struct {
 	status    model.Status
-	one, many string // the verb, for one design and for several
+	one, many string // the predicate with a place for the goal, for one design and for several
 	class     string // see statusClass
 }{
-	{model.Pass, "meets", "meet", "pass"},
-	{judge.AtRisk, "is at risk of missing", "are at risk of missing", "risk"},
-	{model.Undecided, "may miss", "may miss", "undecided"},
-	{model.Fail, "misses", "miss", "fail"},
+	{model.Pass, "meets %s", "meet %s", "pass"},
+	{judge.AtRisk, "is at risk of missing %s", "are at risk of missing %s", "risk"},
+	{metWithPlan, "can meet %s with its plan", "can meet %s with their plans", ""},
+	{model.Undecided, "may miss %s", "may miss %s", "undecided"},
+	{model.Fail, "misses %s", "miss %s", "fail"},
 }
 
 // standing returns the index in standings of the worst verdict on the goals of d, or -1 if it has none.
@@ -153,6 +171,9 @@ func (d Design) standing() int {
 		status := d.statusOf(&q)
 		if status != model.Fail && d.hasUnchecked() {
 			status = model.Undecided
+		}
+		if q.Status != model.Pass && d.statusWithPlan() == model.Pass {
+			status = metWithPlan
 		}
 		for i, s := range standings {
 			if s.status == status {
@@ -188,7 +209,7 @@ func (r *Review) sharedGoal() string {
 	return ""
 }
 
-// conclusion says in one sentence which designs meet their goals.
+// conclusion says in one sentence which designs meet their goals, and which can with their plans.
 func (r *Review) conclusion() *conclusion {
 	files := map[int][]string{} // by standing
 	for _, d := range r.Designs {
@@ -200,6 +221,7 @@ func (r *Review) conclusion() *conclusion {
 	c := &conclusion{}
 	shared := r.sharedGoal()
 	var clauses []string
+	opening := ""
 	for i, s := range standings {
 		subject, verb, goal := lists.And(files[i]), s.many, "their own requirements"
 		switch len(files[i]) {
@@ -208,24 +230,31 @@ func (r *Review) conclusion() *conclusion {
 		case 1:
 			verb, goal = s.one, "its own requirements"
 		case len(r.Designs):
-			subject, verb, goal = "Every design", s.one, "its own requirements"
+			subject, verb, goal = "every design", s.one, "its own requirements"
 			c.Class = s.class // A sentence with several verdicts has no color.
 		}
 		switch {
+		case s.status == metWithPlan && clauses == nil:
+			opening = "no design " + r.meetsToday() + " " + shared + " today, but "
+			goal = "it"
+		case s.status == model.Pass && r.hasTarget():
+			goal = shared + " today"
 		case shared != "" && clauses == nil:
 			goal = shared
 		case shared != "":
 			goal = "it"
 		}
-		clauses = append(clauses, subject+" "+verb+" "+goal)
+		clauses = append(clauses, subject+" "+fmt.Sprintf(verb, goal))
 	}
 	sentence := strings.Join(lists.WithoutEmpty(clauses[0], strings.Join(clauses[1:], ", and ")), ", while ")
-	c.Verdict = keepPercent(sentence) + "."
+	c.Verdict = keepPercent("For " + r.subject() + ", " + opening + sentence + ".")
 	if files[-1] != nil {
 		c.Reason = "No SLO is set in " + lists.Or(files[-1]) + "."
 	}
-	for _, d := range lists.Filter(r.Designs, Design.hasUnchecked) {
-		c.Reason = strings.TrimSpace(c.Reason + " In " + d.file() + ", " + d.uncheckedSentence())
+	for _, d := range r.Designs {
+		if unchecked := d.uncheckedSentence(); unchecked != "" {
+			c.Reason = strings.TrimSpace(c.Reason + " In " + d.file() + ", " + unchecked)
+		}
 	}
 	return c
 }

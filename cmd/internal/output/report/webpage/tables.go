@@ -31,6 +31,7 @@ type htmlTable struct {
 // A cell is one cell of an htmlTable.
 type cell struct {
 	Text  string
+	Title string  // small print in the first cell of a row
 	Head  string  // the heading of its column
 	Class string  // the CSS class: "right", "code", "bar", or "group" for a subheading
 	Bar   float64 // the length of its bar, in percent of the longest
