@@ -104,6 +104,9 @@ func TestReviewSections(t *testing.T) {
 			t.Errorf("%s says that it leaves out deploys: %t", id, got)
 		}
 	}
+	if !strings.Contains(text, `class="table stacks plans"`) {
+		t.Error("the table of plans has no layout for phones")
+	}
 	_, body, _ := strings.Cut(text, "<body>")
 	if found := regexp.MustCompile(`line \d|slo shop 99.99%`).FindString(body); found != "" || sectionOf(text, "today") == "" {
 		t.Errorf("the page has %q, or lacks the table of eval", found)
