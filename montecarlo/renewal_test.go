@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"nines/model"
@@ -238,5 +239,29 @@ func TestRoundsWithoutPause(t *testing.T) {
 	got, _ := h.Value("s", model.Unavailability)
 	if want := downShare(20*model.Year, 10*day); !contains(got, want) || got.High > 2*want {
 		t.Errorf("got %+v, want %g", got, want)
+	}
+}
+
+// TestLargeRenewedSeries has too many components for independent runs, so the history must not give way to them.
+func TestLargeRenewedSeries(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	var text string
+	var names []string
+	want := 0.0
+	for i := range 70 {
+		scale := 1000 + 10*i
+		names = append(names, fmt.Sprintf("c%d", i))
+		text += fmt.Sprintf("component c%d { fails every weibull(shape 3, scale %dd) repair 4h\n", i, scale) +
+			"maintenance every 180d for 1h renews announced }\n"
+		want += dist.Weibull{Shape: 3, Scale: float64(scale)}.CDF(180) * 4 * hour / (180 * day)
+	}
+	sys := simtest.Load(t, text+"system s = "+strings.Join(names, " and "))
+	opts := Options{Until: 0.045, Events: 2_000_000, Seed: 1, Measures: []model.Measure{model.Unavailability}}
+	report, err := Estimate(t.Context(), sys, opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := report.Results[0].Find(model.Unavailability); !contains(got.Bounds(), want) || got.High > 1.5*got.Low {
+		t.Errorf("got %s, want %g", modeltest.Text(got), want)
 	}
 }
