@@ -120,6 +120,8 @@ func (d Design) contender(ctx context.Context, r model.Result) (contender, bool)
 	for _, cost := range r.Budget {
 		if name, isStated := declared[cost.Subject()]; isStated && cost.Cause != model.DeploysCause {
 			c.stated[name] += cost.Share * downtime.Value
+		} else if cost.Subject() == r.Target.Name { // The compared service may have another name in each design.
+			c.listed[cost.Cause] += cost.Share * downtime.Value
 		} else {
 			c.listed[model.Unindexed(cost.Name)+" "+cost.Cause] += cost.Share * downtime.Value
 		}
@@ -169,10 +171,12 @@ func (a *Analyzer) availabilityClauses() map[string]*syntax.Availability {
 }
 
 // isUnevenBeside reports whether the causes in which two designs differ are mostly stated availabilities in c, and mostly
-// listed failures in rival.
+// listed failures in rival. These causes must be large enough to explain half of the difference.
 func (c contender) isUnevenBeside(rival contender) bool {
-	return c.downtimeFrom(c.unshared(rival)) > c.unsharedListed(rival) &&
-		rival.downtimeFrom(rival.unshared(c)) < rival.unsharedListed(c)
+	stated := c.downtimeFrom(c.unshared(rival))
+	listed := rival.unsharedListed(c)
+	return stated > c.unsharedListed(rival) && rival.downtimeFrom(rival.unshared(c)) < listed &&
+		max(stated, listed) >= math.Abs(c.downtime.Value-rival.downtime.Value)/2
 }
 
 // areAlike reports whether a cause counts as the same in two designs, given its downtime in each.

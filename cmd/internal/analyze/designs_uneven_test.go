@@ -120,6 +120,20 @@ func TestUnevenNotes(t *testing.T) {
 		"behind shared deploys": {
 			[]string{"component db { fails every 9999h repair 1h }" + deploys, "component db { availability 99.9% repair 1h }" + deploys}, above,
 		},
+		"renamed service with deploys": {
+			[]string{
+				"component db { fails every 9999h repair 1h }" + deploys,
+				"component db { availability 99.9% repair 1h }" + strings.ReplaceAll(deploys, "shop", "web"),
+			},
+			above,
+		},
+		"a tiny SLA beside a longer repair": {
+			[]string{
+				"component db { fails every 99h repair 1h } component cdn { availability 99.999% } service shop { needs db, cdn }",
+				"component db { fails every 99h repair 1.4h } component mq { fails every 9y repair 1h } service shop { needs db, mq }",
+			},
+			"",
+		},
 		"only an added SLA": {[]string{selfRun, "component db { fails every 9999h repair 1h }" + withCDN}, ""},
 		"two SLAs":          {[]string{managed, "component db { availability 99.99% }" + shop}, ""},
 		"two providers":     {[]string{managed, "component rds { availability 99.99% }\nservice shop { needs rds }"}, ""},
@@ -153,7 +167,12 @@ func TestIncidentNotes(t *testing.T) {
 			{system(deploys), system("")},
 			{shop(deploys), shop("") + "\nservice jobs { needs db " + deploys + " }"},
 		},
-		"": {{shop(""), shop("")}, {shop(deploys), shop(deploys)}, {shop(deploys), shop("no deploys")}},
+		"": {
+			{shop(""), shop("")},
+			{shop(deploys), shop(deploys)},
+			{shop(deploys), shop("no deploys")},
+			{shop(", pay") + "\nservice pay { availability 99.99% repair 30m }", shop("")},
+		},
 	} {
 		for _, texts := range all {
 			if got := unevenText(t, "N242", texts...); !strings.Contains(got, want) || want == "" && got != "" {

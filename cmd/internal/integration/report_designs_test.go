@@ -80,6 +80,7 @@ func TestReviewFirstScreen(t *testing.T) {
 		{"renamed.nines partly.nines --to 99.85%", `partly.nines \(shop\) 17.5 h ✗ missed .* ✓ met over 100 → over \d00 add`},
 		{"mail.nines unset.nines --to 99.99% --keep db", `✓ met add an independent fallback for mail unset.nines 8.76 h ✗ missed 100 no plan`},
 		{"risky.nines typo.nines --to 99.92%", `1 requirement was not checked.* ✓ at risk none \(5\d[^)]* % chance of being met\)`},
+		{"risky.nines pair.nines --to 99.99%", `risky.nines [^✓]* ✓ met with the best guesses`},
 		{"risky.nines --to 99.92%", `Target of 99.92 % at risk\. .* \(5\d[^)]* % chance of being met\).* at risk not counting the target`},
 		{"single.nines strict.nines pair.nines", `add --to 99.99% to the command`},
 		{"pair.nines unset.nines deploys.nines", `add --to 99.9% to the command.* deploys.nines Deployed 99.* N242`},

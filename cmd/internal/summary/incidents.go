@@ -17,7 +17,7 @@ type Incidents int
 const (
 	IncidentsLeftOut Incidents = iota
 	IncidentsCounted
-	IncidentsRuledOut // by `no deploys`
+	IncidentsRuledOut // by `no deploys`, or covered by the SLA of a service
 )
 
 // IncidentsOf returns what the model does about the incidents of t and of the services that it needs.
@@ -29,8 +29,12 @@ func IncidentsOf(sys *model.System, t model.Target) Incidents {
 			return IncidentsCounted
 		}
 	}
+	found := IncidentsLeftOut
 	for _, i := range hard.Inside(t.Node) {
-		if p := &sys.Parts[i]; p.Kind == model.BadDeploy || isServiceFailure(sys, p) {
+		switch p := &sys.Parts[i]; {
+		case isServiceFailure(sys, p) && (p.Bought || p.Static != nil):
+			found = IncidentsRuledOut
+		case isServiceFailure(sys, p) || p.Kind == model.BadDeploy:
 			return IncidentsCounted
 		}
 	}
@@ -39,7 +43,7 @@ func IncidentsOf(sys *model.System, t model.Target) Incidents {
 			return IncidentsRuledOut
 		}
 	}
-	return IncidentsLeftOut
+	return found
 }
 
 // CountsOnlyMachines reports whether t is a software service whose model leaves out its incidents.

@@ -40,19 +40,19 @@ func (r *Review) HTML(w io.Writer) error {
 	v.Subtitle = strings.Join(tables[0].InputPhrases(), " · ")
 	v.Summary = firstScreen{Conclusion: r.conclusion(), Footnote: predictionNotice}
 	var table []block
-	var misses []fact
 	for _, t := range tables {
 		table = append(table, comparisonBlocks(t, r.Designs)...)
-		for _, sentence := range t.ScenarioMisses() {
-			misses = append(misses, fact{Label: "Today", Text: sentence})
-		}
 	}
 	if r.hasTarget() {
 		v.addSection("today", "All designs today", table)
-		table = append(r.planBlocks(), block{Facts: lists.Unique(misses)})
+		var misses []fact
+		for _, sentence := range tables[0].ScenarioMisses() { // Each table has them all.
+			misses = append(misses, fact{Label: "Today", Text: sentence})
+		}
+		table = append(r.planBlocks(), block{Facts: misses})
 	} else {
 		v.Summary.Conclusion.ActionLabel = "For a plan for each design:"
-		v.Summary.Conclusion.Action = r.targetAdvice(tables[0])
+		v.Summary.Conclusion.Action = r.targetAdvice(tables)
 	}
 	v.Summary.Comparison = slices.Concat(table, r.caveats(), v.figures(r.Charts))
 	for i, d := range r.Designs {

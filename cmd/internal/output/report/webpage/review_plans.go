@@ -32,17 +32,19 @@ func (r *Review) meetsToday() string {
 
 // targetAdvice names the --to for a review without plans: the highest SLO that is missed, or else the next nine of the
 // worst design. It is "" if there is none, or if a design has no yearly downtime.
-func (r *Review) targetAdvice(table *report.Report) string {
+func (r *Review) targetAdvice(tables []*report.Report) string {
 	worst, strictest := 0.0, 1.0 // unavailabilities
-	for _, row := range table.Scenarios {
-		down, known := row.Measures.Find(model.Downtime)
-		if !known {
-			return ""
-		}
-		worst = max(worst, down.Value/model.Year)
-		for _, q := range row.SLOs {
-			if allowed, _ := q.AllowedDowntime(model.Year); q.Status == model.Fail && q.LimitsAverage() && allowed > 0 {
-				strictest = min(strictest, allowed/model.Year)
+	for _, table := range tables {
+		for _, row := range table.Scenarios {
+			down, known := row.Measures.Find(model.Downtime)
+			if !known {
+				return ""
+			}
+			worst = max(worst, down.Value/model.Year)
+			for _, q := range row.SLOs {
+				if allowed, _ := q.AllowedDowntime(model.Year); q.Status == model.Fail && q.LimitsAverage() && allowed > 0 {
+					strictest = min(strictest, allowed/model.Year)
+				}
 			}
 		}
 	}
@@ -72,7 +74,7 @@ func (r *Review) planBlocks() []block {
 		t.Shown = append(t.Shown, summary.Shown{Service: q.Name, Value: down})
 		planned := ""
 		if d.hasWholePlan() {
-			planned = withVerdict(d.Improved.DowntimeAfter(q.Name), d.statusWithPlan())
+			planned = d.plannedText(d.Improved.DowntimeAfter(q.Name))
 			t.Shown = append(t.Shown, d.Improved.ShownValues()...)
 		}
 		today := withVerdict(quantity.Shown(down), d.statusOf(q))
@@ -84,6 +86,25 @@ func (r *Review) planBlocks() []block {
 		table.Rows[i][0].Title = safe.Text(d.Answer.Model)
 	}
 	return append([]block{{Table: table}}, accuracyBlocks(t.Shown)...)
+}
+
+// plannedText writes the downtime with the plan of d, and what that means for the target.
+func (d Design) plannedText(downtime string) string {
+	switch status := d.statusWithPlan(); {
+	case d.needsLowerRates():
+		return strings.TrimSpace(downtime + " if rates fall")
+	case status == model.Pass && summary.UncertainParams(d.Story.System) > 0: // Plans ignore the ranges.
+		return withVerdict(downtime, status) + " with the best guesses"
+	default:
+		return withVerdict(downtime, status)
+	}
+}
+
+// needsLowerRates reports whether the plan of d reaches the target, but lowers or halves a failure rate to get there.
+func (d Design) needsLowerRates() bool {
+	whole := d.Improved.Whole
+	halvesRate := func(c judge.PlannedChange) bool { return c.Change == model.HalfRate }
+	return d.Improved.NeedsLowerRates() || whole.Status == model.Pass && slices.ContainsFunc(whole.Changes, halvesRate)
 }
 
 // withVerdict writes a downtime and the verdict on the target, as in "3.25 h ✗ missed". downtime may be "".
@@ -103,6 +124,8 @@ func (d Design) statusWithPlan() model.Status {
 		return ""
 	case d.Improved.IsUnfinished():
 		return model.Undecided
+	case d.needsLowerRates():
+		return model.Fail
 	}
 	return d.Improved.Whole.Status
 }
@@ -116,7 +139,7 @@ func (d Design) planText() string {
 		return "none" + d.chanceIfAtRisk(q)
 	case !d.hasWholePlan():
 		return "no plan was found"
-	case d.Improved.NeedsLowerRates():
+	case d.needsLowerRates():
 		return "needs lower failure rates: " + d.firstActions(maxListed)
 	case d.statusWithPlan() == model.Fail:
 		return "not enough: " + d.firstActions(maxListed)

@@ -102,6 +102,8 @@ func TestPlansInReview(t *testing.T) {
 	four := []judge.PlannedChange{second("db"), second("mq"), second("lb"), second("dns")}
 	lower := second("db")
 	lower.Move = &model.Move{LowersRate: true}
+	halved := second("db")
+	halved.Change = model.HalfRate
 	planned := func(file string, today model.Status, whole judge.WholePlan) Design {
 		d := designOf(t, file)
 		d.Target = designOf(t, file, string(today)+" shop.availability >= 99.99%").Required.Reports[0].Requirements
@@ -127,6 +129,8 @@ func TestPlansInReview(t *testing.T) {
 			"no design is known to meet " + goal + " today, but a can meet it with its plan, while b may miss it", "add", model.Undecided},
 		{met, model.Fail, judge.WholePlan{Status: model.Fail, Changes: []judge.PlannedChange{lower}},
 			"a meets " + goal + " today, while b misses it", "needs lower failure rates: ", model.Fail},
+		{met, model.Fail, judge.WholePlan{Status: model.Pass, Changes: []judge.PlannedChange{halved}},
+			"a meets " + goal + " today, while b misses it", "needs lower failure rates: halve", model.Fail},
 		{met, model.Fail, judge.WholePlan{Status: model.Fail, Changes: one},
 			"a meets " + goal + " today, while b misses it", "not enough: add a second db", model.Fail},
 		{met, model.Fail, judge.WholePlan{Status: model.Pass, Changes: one, IsUnconfirmed: true},
