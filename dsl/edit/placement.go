@@ -131,6 +131,7 @@ func (t *Text) siteEdits(site model.Pos, replicas []model.Pos) []model.Edit {
 	}
 	name := domain.Name.Text
 	var edits []model.Edit
+	like := name // a domain that has some of the replicas
 	for i, at := range replicas {
 		sites, span := t.sitesOf(t.nodeAt[startOf(at)])
 		if sites == nil || at.File != t.name {
@@ -139,6 +140,8 @@ func (t *Text) siteEdits(site model.Pos, replicas []model.Pos) []model.Edit {
 		if i == 0 && slices.Contains(sites, name) {
 			name = "other-" + name
 			edits = insert(domain.Pos, t.twinOf(domain, name)+"\n")
+		} else if i == 0 {
+			like = sites[0]
 		}
 		text := "(" + strings.Join(append(sites, name), ", ") + ")"
 		if _, isSingle := t.nodeAt[startOf(at)].(*syntax.Component); isSingle {
@@ -147,6 +150,9 @@ func (t *Text) siteEdits(site model.Pos, replicas []model.Pos) []model.Edit {
 			text = " in " + text
 		}
 		edits = append(edits, model.Edit{At: span.ModelPos(), Text: text})
+	}
+	if joins := t.joinNetworks(name, like); joins != nil && t.addsErrors(t.Diagnostics(edits)) { // A quorum needs them.
+		return append(edits, joins...)
 	}
 	return edits
 }

@@ -48,6 +48,8 @@ func TestEdits(t *testing.T) {
 			source: "component a { fails every 9d repair lognormal(median 2h, p99 8h) }" + needsA,
 			what:   "repair", want: "lognormal(median 90m, p99 6h)",
 		},
+		{source: "component a, b { fails every 9d }\nstandby top { a, b  cold }", what: "number of b", want: "{ a, b x 2  cold }"},
+		{source: "component a, b { fails every 9d }\nstandby top { a, b  cold }", what: "number of a"},
 
 		// A param changes in its declaration only if nothing else depends on it.
 		{source: "param r = 2h\ncomponent a { fails every 9d repair r }" + needsA, what: "repair", want: "param r = 90m\n"},
