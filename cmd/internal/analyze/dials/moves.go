@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/cmd/internal/words/lists"
+	"nines/dsl/syntax"
 	"nines/model"
 )
 
@@ -42,6 +44,40 @@ func (d *Dial) Fix(rung int) model.Improvement {
 		fix.Added = added
 	}
 	return fix
+}
+
+// tellApart makes those dials of the statement s that would have the same label name their clause, such as a link.
+func tellApart(own []*Dial, s syntax.Statement) {
+	for _, alike := range lists.Group(own, func(d *Dial) [2]string { return [2]string{d.What, d.mode} }) {
+		clauseOf := func(d *Dial) string { return clauseName(s, d.Use) }
+		if len(alike) == 1 || len(lists.UniqueBy(alike, clauseOf)) == 1 {
+			continue
+		}
+		for _, d := range alike {
+			d.mode = strings.Join(lists.WithoutEmpty(clauseOf(d), d.mode), ", ")
+		}
+	}
+}
+
+// clauseName returns what the clause of s at a position is about, in the words of `nines explain`, or "".
+func clauseName(s syntax.Statement, at model.Pos) string {
+	var link, subject string
+	eachNode(s, func(n syntax.Node) {
+		if !isInside(at, n.Extent().ModelPos()) {
+			return
+		}
+		switch n := n.(type) {
+		case *syntax.Link:
+			link = "link " + syntax.Written(n.From) + " - " + syntax.Written(n.To)
+		case *syntax.Partition:
+			subject = syntax.Written(n.Node)
+		case *syntax.Fails:
+			subject = string(n.Mode)
+		case *syntax.Need:
+			subject = syntax.Written(n.X)
+		}
+	})
+	return strings.Join(lists.WithoutEmpty(link, subject), ", ")
 }
 
 // IsNear reports whether d belongs to the subject of a cause, to something around it, or to a caller that watches it.

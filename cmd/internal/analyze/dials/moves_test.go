@@ -160,3 +160,30 @@ func TestFixesFor(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// TestLabelsDiffer checks that a label names its clause, but only if its statement has another with the same number.
+func TestLabelsDiffer(t *testing.T) {
+	const parts = "component a, b, c { never fails }\n"
+	const ring = parts + "system top = all of ring connected\nnetwork ring { nodes a, b, c\n"
+	const fails = " fails every 9d repair 1h\n"
+	for source, want := range map[string][]string{
+		ring + "link a - b" + fails + "link b - c" + fails + "}": {"repair time of ring (link a - b)", "repair time of ring (link b - c)"},
+		ring + "link a - b" + fails + "link b - c never fails }": {"repair time of ring"},
+		ring + "partition a from rest every 1y repair 1h\npartition b from rest every 1y repair 1h }": {
+			"time to repair a partition of ring (a)", "time to repair a partition of ring (b)",
+		},
+		"component db {" + fails + "fails crash every 9d repair 1h }\nsystem top = db": {"repair time of db", "repair time of db (crash)"},
+		parts + "service top { needs a recovers in 5m, b recovers in 9m }":             {"recovery time of top (a)", "recovery time of top (b)"},
+	} {
+		all, _ := dialsIn(t, source, nil)
+		var got []string
+		for _, d := range all {
+			if noun := strings.TrimPrefix(d.Fix(0).Move.Noun(), "the "); strings.HasPrefix(want[0], d.What) {
+				got = append(got, noun)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", source, got, want)
+		}
+	}
+}
