@@ -51,3 +51,15 @@ service shop { needs cdn, dns }`), dsl.Options{})
 		}
 	}
 }
+
+func TestUnknownDowntimeIsNotDivided(t *testing.T) {
+	for low, isDivided := range map[float64]bool{0.09: true, 0.0001: false} {
+		r := unreached()
+		p := &r.Plans[0]
+		p.After = model.Value{Measure: model.Unavailability, Method: model.Simulated, Bounded: true, Value: 0.1, Low: low, High: 0.2 - low}
+		p.Left = []model.Cost{{Name: "db", Cause: model.ComponentCause, Share: 1}}
+		if got := strings.Join(r.whatRemains(p), " "); strings.Contains(got, "from db") != isDivided {
+			t.Errorf("from %g: got %q", low, got)
+		}
+	}
+}

@@ -60,3 +60,15 @@ func TestStateOfSearch(t *testing.T) {
 		}
 	}
 }
+
+func TestUndecidedTargetMayNeedNoChange(t *testing.T) {
+	for before, want := range map[model.Status]string{model.Undecided: "no change may be needed", model.Fail: "meeting the target"} {
+		r := unreached()
+		r.HasTarget = true
+		verdicts := []model.Verdict{{Requirement: new(model.Requirement), Status: before}}
+		r.Whole = &judge.WholePlan{System: r.System, Status: model.Pass, Changes: []judge.PlannedChange{{}}, Before: verdicts}
+		if got := r.wholeOutcome(); !strings.HasPrefix(got, want) {
+			t.Errorf("%s before: got %q", before, got)
+		}
+	}
+}
