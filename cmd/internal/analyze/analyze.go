@@ -27,6 +27,7 @@ type Analyzer struct {
 	Options
 
 	memory memory
+	added  []*model.Requirement // by Requiring
 }
 
 // Options are the settings that all operations share. The zero value works.

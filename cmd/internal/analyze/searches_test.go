@@ -5,9 +5,11 @@ import (
 	"slices"
 	"testing"
 
+	"nines/cmd/internal/analyze/answer"
 	"nines/cmd/internal/analyze/reach"
 	"nines/cmd/internal/input/load"
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // TestRequiring checks that the goal of `--to` acts as an `slo` line, but only in the new analyzer.
@@ -81,5 +83,35 @@ func TestOwnFallback(t *testing.T) {
 		if got := isOwnFallback(rater, fix); got != c.want {
 			t.Errorf("%s of %s: got %v, want %v", c.change, c.name, got, c.want)
 		}
+	}
+}
+
+// TestVerdictsBeforePlan checks that a target, which is decided apart, keeps its place among the model's own requirements.
+func TestVerdictsBeforePlan(t *testing.T) {
+	a := analyzerOf(t, load.Stdin, "service web { fails every 99h repair 1h }  slo web 90%\nrequire web.outages <= 1/y")
+	with, _ := a.Requiring([]string{"web"}, 0.001)
+	_, verdicts, err := with.ReachOptions(t.Context()).Check(t.Context(), nil)
+	var got []string
+	for _, v := range verdicts {
+		got = append(got, v.Requirement.Text+": "+string(v.Status))
+	}
+	want := []string{"slo web 90%: pass", "slo web 99.9%: fail", "require web.outages <= 1/y: fail"}
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q and %v, want %q", got, err, want)
+	}
+}
+
+// TestOnlyTargetIsDecidedBriefly has a limit at the true downtime, and compares the intervals of the verdicts.
+func TestOnlyTargetIsDecidedBriefly(t *testing.T) {
+	modeltest.SkipUnlessLong(t)
+	a := analyzerOf(t, load.Stdin, "service web { fails every 99h repair 1h }\nslo web 99%")
+	with, _ := a.Requiring([]string{"web"}, 0.01)
+	_, verdicts, err := with.ReachOptions(t.Context()).Check(answer.WithoutSolver(t.Context()), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	width := func(v model.Verdict) float64 { return v.Value.High - v.Value.Low }
+	if target, own := verdicts[0], verdicts[1]; target.Status != model.Undecided || !(width(own) < 0.7*width(target)) {
+		t.Errorf("got %+v for the target, and %+v for the model's own SLO", target.Value, own.Value)
 	}
 }

@@ -21,6 +21,10 @@ func (a *Answer) SideAllowance() *Allowance {
 	return &Allowance{steps: sideMultiple * max(leastMainWork, a.work)}
 }
 
+// TargetAllowance returns the allowance of a verdict that only says whether a target from the command line needs a plan. It
+// lasts for a few seconds.
+func TargetAllowance() *Allowance { return &Allowance{steps: StepsPerEvent * budget / 2} }
+
 // Take deducts steps if so many are left, and reports whether they were.
 func (a *Allowance) Take(steps int64) bool {
 	if a != nil && steps > a.steps {

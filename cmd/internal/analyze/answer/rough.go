@@ -41,6 +41,22 @@ func (e Engines) recordShort(
 	return e.For(Trial).record(ctx, sys, q, nil), false
 }
 
+// guess returns the unavailability of the target of q from a short history, if that finds it to within its own size. It
+// takes a sketch unless that is too imprecise. events counts the work of both.
+func (e Engines) guess(ctx context.Context, sys *model.System, q Question) (down model.Estimate, events int64, known bool) {
+	const enough = 0.2 // the largest relative error for which a sketch is enough
+	q.short = true
+	for _, task := range []Task{sketch, Trial} {
+		if h := e.For(task).record(ctx, sys, q, nil); h != nil {
+			events += h.Events()
+			if down, known = h.Value(q.Targets[0], model.Unavailability); known && relativeError(down) <= enough {
+				break
+			}
+		}
+	}
+	return down, events, known && relativeError(down) <= 1
+}
+
 // shortHistory returns the unavailability of each of q.Targets that a short history finds to within 10 %. It returns nil
 // if sys can have no history.
 func (e Engines) shortHistory(ctx context.Context, sys *model.System, q Question) *Simulation {

@@ -27,13 +27,30 @@ func TestProvisionalVerdict(t *testing.T) {
 	sys := load(t, "service s { fails every 9d repair 1d }\nrequire s.unavailability <= 50%")
 	q := &sys.Requirements[0]
 	judged := func(isProvisional bool) model.Verdict {
-		d := &decider{engines: limitedTo(0, 20_000), sys: sys, opts: DecideOptions{Provisional: isProvisional}}
+		d := &decider{engines: limitedTo(0, 20_000), sys: sys}
 		v := model.Verdict{Requirement: q, Status: model.Undecided}
-		d.judgeClearAverages(t.Context(), []*model.Verdict{&v})
+		if isProvisional {
+			d.judgeByGuesses(t.Context(), []*model.Verdict{&v})
+		} else {
+			d.judgeClearAverages(t.Context(), []*model.Verdict{&v})
+		}
 		return v
 	}
 	q.Bound = model.ProbOf(judged(true).Value.High * 1.0001)
 	if provisional, final := judged(true).Status, judged(false).Status; provisional != model.Pass || final != model.Undecided {
 		t.Errorf("got %s, and finally %s", provisional, final)
+	}
+}
+
+// A trial at the limit takes one short history, whose interval has the true value of 10 %.
+func TestTrialIsOneHistory(t *testing.T) {
+	sys := load(t, "service s { fails every 9d repair 1d }\nrequire s.unavailability <= 10%")
+	opts := DecideOptions{Effort: Limited, RoughValues: true, ValueOnly: true, Provisional: true}
+	d, err := limitedTo(0, 20_000).For(Trial).Decide(WithoutSolver(t.Context()), sys, Requirements(sys, nil), opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v := d.Verdicts[0].Value; d.Simulation.Runs != 1 || d.Simulation.Events == 0 || v.Low > 0.1 || v.High < 0.1 {
+		t.Errorf("got %+v from %+v", v, d.Simulation)
 	}
 }

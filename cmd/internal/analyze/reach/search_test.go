@@ -25,28 +25,38 @@ func TestVerdictTakesMoreEffort(t *testing.T) {
 	unknown, pass := model.Verdict{Requirement: q, Status: model.Undecided}, verdictAt(q, model.Pass, 0.8)
 	open := func(value float64) model.Verdict { return verdictAt(q, model.Undecided, value) }
 	for name, c := range map[string]struct {
-		trial, closer       model.Verdict
-		isLoosening, isGoal bool
-		wantsCloser         bool
+		trial, closer model.Verdict
+		wantsCloser   bool
 	}{
-		"decided":                      {trial: verdictAt(q, model.Pass, 0.5), closer: pass},
-		"beyond the limit":             {trial: open(1.01), closer: pass},
-		"within the limit":             {trial: open(0.99), closer: pass, wantsCloser: true},
-		"still undecided":              {trial: open(0.99), closer: open(0.98), wantsCloser: true},
-		"no closer value":              {trial: open(0.99), closer: unknown},
-		"no first value":               {trial: unknown, closer: pass, wantsCloser: true},
-		"a close guard, in loosening":  {trial: open(0.99), closer: pass, isLoosening: true, wantsCloser: true},
-		"a distant goal, in loosening": {trial: open(0.94), closer: pass, isLoosening: true, isGoal: true, wantsCloser: true},
+		"decided":          {trial: verdictAt(q, model.Pass, 0.5), closer: pass},
+		"beyond the limit": {trial: open(1.01), closer: pass},
+		"within the limit": {trial: open(0.99), closer: pass, wantsCloser: true},
+		"still undecided":  {trial: open(0.99), closer: open(0.98), wantsCloser: true},
+		"no closer value":  {trial: open(0.99), closer: unknown},
+		"no first value":   {trial: unknown, closer: pass, wantsCloser: true},
 	} {
 		s := start(t, opts)
-		s.isLoosening = c.isLoosening
-		if c.isGoal {
-			s.goals = s.Wanted
-		}
 		s.know(answer.Trial, nil, c.trial)
 		s.know(answer.Confirmation, nil, c.closer)
 		if got := s.verdict(nil, q); (got.Value == c.closer.Value) != c.wantsCloser {
 			t.Errorf("%s: got %s at %+v", name, got.Status, got.Value)
+		}
+	}
+}
+
+// TestGainOfImpreciseValues has two values with an error of 50 %. Those of a downtime come from the same incidents.
+func TestGainOfImpreciseValues(t *testing.T) {
+	for _, c := range []struct {
+		measure     model.Measure
+		after, want float64
+	}{
+		{measure: model.Unavailability, after: 0.38},
+		{measure: model.Unavailability, after: 0.36, want: math.Log(0.4 / 0.36)},
+		{measure: model.MeanOutage, after: 0.36},
+	} {
+		q := &model.Requirement{Measure: c.measure, Bound: model.ProbOf(0.1)}
+		if got := gainBetween(guessAt(q, model.Fail, 0.4, 0.2), guessAt(q, model.Fail, c.after, 0.2)); !isClose(got, c.want) {
+			t.Errorf("%+v: got %v", c, got)
 		}
 	}
 }

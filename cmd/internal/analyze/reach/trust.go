@@ -14,8 +14,8 @@ import (
 // estimate. A search checks those for the unchanged model and for the plans that it accepts. It takes the others on trust,
 // until one of these checks fails.
 //
-// A hasty search also lets one short history decide a limit on the downtime, at 95 %. Such a history can miss a rare cause,
-// and the search favors those that do. So its plan must pass a full simulation, or the search goes on without them.
+// A hasty search also judges a limit on the downtime by a guess, which is the value of one short history. That can miss a
+// rare cause, and the search favors those that do. So its plan must pass a full simulation, or the search goes on without them.
 
 // checked stands for a confirmation that takes nothing on trust, even if the work of the stage is spent.
 const checked answer.Task = -2
@@ -40,6 +40,26 @@ func (s *search) isOnTrust(q *model.Requirement, v model.Verdict) bool {
 		return s.isHasty && s.limitsDowntime(q)
 	}
 	return isEstimated(v) && !s.isWary
+}
+
+// byValue returns guess, a trial of q, as a pass if its value is within the limit by more than a hair. If a full simulation
+// has not passed the unchanged model, but its guess is within the limit, that guess takes the place of the limit.
+func (s *search) byValue(q *model.Requirement, guess model.Verdict) model.Verdict {
+	const hairsPerInterval = 6 // so a hair is about the error of a confirmation
+	down := judge.Canonical(*guess.Value, &s.Rater.System.Targets[q.Target])
+	hair := max(leastGain, (down.High-down.Low)/down.Value/hairsPerInterval)
+	limit := 0.0
+	if s.Before != nil && s.verdictBefore(q).Withheld == nil {
+		limit = min(0, judge.Distance(s.trial(nil, q)))
+	}
+	switch {
+	case guess.Status == model.Fail:
+	case judge.Distance(guess) < limit-hair:
+		guess.Status = model.Pass
+	case limit < 0:
+		guess.Status = model.Undecided
+	}
+	return guess
 }
 
 // firmVerdict is like verdict, but takes nothing on trust.
@@ -68,25 +88,10 @@ func (s *search) isMisled(p plan, q *model.Requirement) bool {
 	return true
 }
 
-// isAtLimit reports whether a full simulation shows that p, which meets q in haste, misses it or has too little room to tell.
-// That look costs far less than `nines check` takes for a plan at its limit.
-func (s *search) isAtLimit(p plan, q *model.Requirement) bool {
-	const room = 0.05
-	if !s.hurried[q] {
-		return false
-	}
-	v, sys := s.firmVerdict(p, q), s.load(p)
-	if v.Status != model.Undecided || sys == nil {
-		return v.Status == model.Fail
-	}
-	_, isPrecise := answer.SimulatedUnavailability(sys, &v)
-	return isPrecise && judge.Distance(v) > -room
-}
-
 // wasTooHasty reports whether short histories may have kept a search from a better plan. That is so if `nines check` does
 // not confirm a requirement that they have passed, or if it is missed by less than their error.
 func (s *search) wasTooHasty(found *judge.WholePlan) bool {
-	const largestError = 0.1 // of a short history that package answer accepts
+	const usualError = 0.1 // of a short history
 	if found.IsUnconfirmed || s.isLate {
 		return false
 	}
@@ -96,7 +101,7 @@ func (s *search) wasTooHasty(found *judge.WholePlan) bool {
 			continue
 		}
 		wasPassed := slices.Contains(s.goals, before.Requirement) || judge.VerdictWorsens(before.Status, after.Status)
-		isNarrowMiss := before.Status == model.Fail && judge.Distance(after) < largestError
+		isNarrowMiss := before.Status == model.Fail && judge.Distance(after) < usualError
 		if wasPassed || isNarrowMiss {
 			return true
 		}

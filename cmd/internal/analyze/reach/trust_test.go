@@ -82,15 +82,15 @@ func TestShortHistoriesWeakenNoPromise(t *testing.T) {
 		replicas, repairA float64
 		skipsAlone        bool
 	}{
-		"they are right":           {excess: repairWithin(2.2).excess, factor: 1, replicas: 2, repairA: 2},
-		"a dial goes back too far": {excess: repairWithin(2.2).excess, factor: 2, replicas: 2, repairA: 2},
+		"they are right":           {excess: repairWithin(2.3).excess, factor: 1, replicas: 2, repairA: 2},
+		"a dial goes back too far": {excess: repairWithin(2.3).excess, factor: 2, replicas: 2, repairA: 2},
 		"a step is left out": {
-			excess: func(d design) float64 { return d.repairA / 2.2 * max(1, 10-3*d.a) },
+			excess: func(d design) float64 { return d.repairA / 2.3 * max(1, 10-3*d.a) },
 			factor: 5, replicas: 3, repairA: 2,
 		},
-		"no step seems needed": {excess: repairWithin(4.4).excess, factor: 2, replicas: 2, repairA: 4},
+		"no step seems needed": {excess: repairWithin(4.6).excess, factor: 2, replicas: 2, repairA: 4},
 		"no plan seems to be enough": {
-			excess: func(d design) float64 { return max(0.99, d.repairA/2.2) },
+			excess: func(d design) float64 { return max(0.99, d.repairA/2.3) },
 			factor: 0.95, replicas: 2, repairA: 2, skipsAlone: true,
 		},
 	} {
@@ -115,34 +115,47 @@ func TestShortHistoriesWeakenNoPromise(t *testing.T) {
 	}
 }
 
-// TestAtLimit has a plan that passes in haste, and then gets a full simulation.
-func TestAtLimit(t *testing.T) {
-	opts := optionsForModel(t, plain, simulated(rule{text: downtimeLimit, excess: always(0.5).excess}))
-	for _, c := range []struct {
-		status        model.Status
-		value, margin float64
-		want          bool
+// guessAt is verdictAt with an interval.
+func guessAt(q *model.Requirement, status model.Status, value, halfWidth float64) model.Verdict {
+	v := verdictAt(q, status, value)
+	v.Value.Low, v.Value.High = value-halfWidth, value+halfWidth
+	v.Value.Bounded = true
+	return v
+}
+
+// TestGuessIsJudgedByItsValue has a confirmation that would always be a miss.
+func TestGuessIsJudgedByItsValue(t *testing.T) {
+	const pass, open, fail = model.Pass, model.Undecided, model.Fail
+	opts := optionsForModel(t, plain, simulated(rule{text: downtimeLimit, excess: always(2).excess}))
+	for name, c := range map[string]struct {
+		unchanged, value, halfWidth  float64
+		status, want                 model.Status
+		isCareful, isMet, isWithheld bool
 	}{
-		{status: model.Pass, value: 0.97, margin: 0.01},
-		{status: model.Fail, value: 1.5, margin: 0.3, want: true},
-		{status: model.Undecided, value: 0.97, margin: 0.04, want: true},
-		{status: model.Undecided, value: 0.93, margin: 0.08},
-		{status: model.Undecided, value: 0.97, margin: 0.3},
+		"within the limit":          {unchanged: 2, value: 0.95, halfWidth: 0.1, status: open, want: pass},
+		"by a hair":                 {unchanged: 2, value: 0.98, halfWidth: 0.03, status: open, want: open},
+		"by an imprecise hair":      {unchanged: 2, value: 0.95, halfWidth: 0.2, status: open, want: open},
+		"clearly by a hair":         {unchanged: 2, value: 0.98, halfWidth: 0.01, status: pass, want: pass},
+		"a miss":                    {unchanged: 0.8, value: 1.5, halfWidth: 0.1, status: fail, want: fail},
+		"no better than today":      {unchanged: 0.8, value: 0.8, halfWidth: 0.1, status: pass, want: open},
+		"better than today":         {unchanged: 0.8, value: 0.7, halfWidth: 0.1, status: pass, want: pass},
+		"today is only in doubt":    {unchanged: 0.8, value: 0.8, halfWidth: 0.1, status: pass, want: pass, isWithheld: true},
+		"in a careful search":       {unchanged: 2, value: 0.95, halfWidth: 0.1, status: open, want: fail, isCareful: true},
+		"a requirement that is met": {unchanged: 2, value: 0.95, halfWidth: 0.1, status: open, want: fail, isMet: true},
 	} {
 		s := start(t, opts)
-		s.invented = func(sys *model.System, q *model.Requirement, how answer.DecideOptions) model.Verdict {
-			v := opts.invented(sys, q, how)
-			if !how.Provisional {
-				v.Status = c.status
-				v.Value.Value, v.Value.Low, v.Value.High = c.value, c.value-c.margin, c.value+c.margin
-				v.Value.Bounded = true
-				v.Value.Confidence = answer.Confidence
-			}
-			return v
+		p, q := s.steps(t, "a x 3"), s.Wanted[0]
+		s.isHasty = !c.isCareful
+		if c.isMet {
+			s.met = s.Wanted
 		}
-		p := s.steps(t, "a x 3")
-		if !s.meets(p, s.Wanted[0]) || s.isAtLimit(p, s.Wanted[0]) != c.want {
-			t.Errorf("%+v: got the opposite", c)
+		if c.isWithheld {
+			s.Before[0].Withheld = new(model.Verdict)
+		}
+		s.know(answer.Trial, nil, verdictAt(q, open, c.unchanged))
+		s.know(answer.Trial, p, guessAt(q, c.status, c.value, c.halfWidth))
+		if got := s.verdict(p, q).Status; got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
 	}
 }
@@ -286,10 +299,11 @@ func TestEachKindOfTrustEndsAlone(t *testing.T) {
 		s := start(t, opts)
 		s.offer(t, "a x 3")
 		q := s.Wanted[0]
+		s.Before = nil // as in Alone
 		if _, found := s.meet(nil, q, nil); found != isSimulated || s.hurried[q] != isSimulated {
 			t.Errorf("simulated: %v: met: %v, hurried: %v", isSimulated, found, s.hurried[q])
 		}
-		if s.isAtLimit(nil, q) != isSimulated || s.isMisled(nil, q) != isSimulated || s.isHasty == isSimulated || s.isWary == isSimulated {
+		if s.isMisled(nil, q) != isSimulated || s.isHasty == isSimulated || s.isWary == isSimulated {
 			t.Errorf("simulated: %v: hasty: %v, wary: %v", isSimulated, s.isHasty, s.isWary)
 		}
 	}
