@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/cmd/internal/judge"
+	"nines/model"
 )
 
 // This file keeps a plan with an inexact result away from its limits. A number that only just passes is poor advice, and
@@ -49,4 +50,14 @@ func (s *search) missingMargin(p plan) (sum float64) {
 		}
 	}
 	return sum
+}
+
+// isTooClose reports whether p could meet q only after a long simulation, which is not worth it if another plan passes.
+func (s *search) isTooClose(p plan, q *model.Requirement) bool {
+	v := s.trial(p, q)
+	if s.isGuess(q, v) {
+		status, _ := s.byValue(q, v)
+		return status == model.Undecided
+	}
+	return v.Status == model.Undecided && v.Value != nil && judge.Distance(v) > -margin/2
 }

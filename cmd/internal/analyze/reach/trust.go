@@ -42,24 +42,28 @@ func (s *search) isOnTrust(q *model.Requirement, v model.Verdict) bool {
 	return isEstimated(v) && !s.isWary
 }
 
-// byValue returns guess, a trial of q, as a pass if its value is within the limit by more than a hair. If a full simulation
-// has not passed the unchanged model, but its guess is within the limit, that guess takes the place of the limit.
-func (s *search) byValue(q *model.Requirement, guess model.Verdict) model.Verdict {
-	const hairsPerInterval = 6 // so a hair is about the error of a confirmation
-	down := judge.Canonical(*guess.Value, &s.Rater.System.Targets[q.Target])
-	hair := max(leastGain, (down.High-down.Low)/down.Value/hairsPerInterval)
+// isGuess reports whether v, a trial of q, is judged by its value.
+func (s *search) isGuess(q *model.Requirement, v model.Verdict) bool {
+	return isSimulated(v) && s.isOnTrust(q, v) && !slices.Contains(s.met, q)
+}
+
+// byValue returns the status of guess, a trial of q, and the distance below which an undecided one is worth a confirmation.
+// A guess passes if it keeps the margin. A narrower pass is often wrong, and `nines check` takes long to find that out.
+func (s *search) byValue(q *model.Requirement, guess model.Verdict) (_ model.Status, promising float64) {
+	// If a full simulation has not passed the unchanged model, a plan must also beat the guess for that.
 	limit := 0.0
 	if s.Before != nil && s.verdictBefore(q).Withheld == nil {
 		limit = min(0, judge.Distance(s.trial(nil, q)))
 	}
+	down := judge.Canonical(*guess.Value, &s.Rater.System.Targets[q.Target])
+	noise := (down.High - down.Low) / down.Value / 6 // about the error of a confirmation
 	switch {
-	case guess.Status == model.Fail:
-	case judge.Distance(guess) < limit-hair:
+	case judge.Distance(guess) < limit-max(margin, noise):
 		guess.Status = model.Pass
-	case limit < 0:
+	case guess.Status == model.Pass && limit < 0:
 		guess.Status = model.Undecided
 	}
-	return guess
+	return guess.Status, limit - leastGain
 }
 
 // firmVerdict is like verdict, but takes nothing on trust.

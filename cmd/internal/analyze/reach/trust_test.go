@@ -132,16 +132,17 @@ func TestGuessIsJudgedByItsValue(t *testing.T) {
 		status, want                 model.Status
 		isCareful, isMet, isWithheld bool
 	}{
-		"within the limit":          {unchanged: 2, value: 0.95, halfWidth: 0.1, status: open, want: pass},
+		"with the margin":           {unchanged: 2, value: 0.9, halfWidth: 0.2, status: open, want: pass},
+		"without the margin":        {unchanged: 2, value: 0.95, halfWidth: 0.1, status: open, want: fail},
+		"too imprecise":             {unchanged: 2, value: 0.9, halfWidth: 0.4, status: open, want: fail},
 		"by a hair":                 {unchanged: 2, value: 0.98, halfWidth: 0.03, status: open, want: open},
-		"by an imprecise hair":      {unchanged: 2, value: 0.95, halfWidth: 0.2, status: open, want: open},
 		"clearly by a hair":         {unchanged: 2, value: 0.98, halfWidth: 0.01, status: pass, want: pass},
 		"a miss":                    {unchanged: 0.8, value: 1.5, halfWidth: 0.1, status: fail, want: fail},
 		"no better than today":      {unchanged: 0.8, value: 0.8, halfWidth: 0.1, status: pass, want: open},
 		"better than today":         {unchanged: 0.8, value: 0.7, halfWidth: 0.1, status: pass, want: pass},
 		"today is only in doubt":    {unchanged: 0.8, value: 0.8, halfWidth: 0.1, status: pass, want: pass, isWithheld: true},
-		"in a careful search":       {unchanged: 2, value: 0.95, halfWidth: 0.1, status: open, want: fail, isCareful: true},
-		"a requirement that is met": {unchanged: 2, value: 0.95, halfWidth: 0.1, status: open, want: fail, isMet: true},
+		"in a careful search":       {unchanged: 2, value: 0.9, halfWidth: 0.2, status: open, want: fail, isCareful: true},
+		"a requirement that is met": {unchanged: 2, value: 0.9, halfWidth: 0.2, status: open, want: fail, isMet: true},
 	} {
 		s := start(t, opts)
 		p, q := s.steps(t, "a x 3"), s.Wanted[0]
