@@ -54,3 +54,12 @@ func TestTrialIsOneHistory(t *testing.T) {
 		t.Errorf("got %+v from %+v", v, d.Simulation)
 	}
 }
+
+// A history that has seen next to no downtime is no guess.
+func TestNoGuessFromRareOutages(t *testing.T) {
+	sys := load(t, "component a { fails every weibull(shape 2, scale 9d) repair 1m }\nservice s { runs a x 6 }")
+	q := Question{Targets: []string{"s"}, Measures: []model.Measure{model.Unavailability}, LongRun: true}
+	if down, events, known := limitedTo(0, 20_000).guess(t.Context(), sys, q); known || events == 0 {
+		t.Errorf("got %+v from %d events", down, events)
+	}
+}
