@@ -11,13 +11,17 @@ import (
 
 // This file connects an added failure domain to the networks of the main file.
 
-// joinNetworks returns the edits that give the domain name a place beside the domain like in each network. It gets the same
-// links and partitions, and a link to like.
-func (t *Text) joinNetworks(name, like string) (edits []model.Edit) {
+// joinNetworks returns the edits that give the domain name a place beside the domain like in each network of a quorum. It
+// gets the same links and partitions. Its link to like is a copy of the link between like and another of the sites.
+func (t *Text) joinNetworks(name, like string, sites []string) (edits []model.Edit) {
 	is := func(text string) func(*syntax.Ref) bool {
 		return func(ref *syntax.Ref) bool { return syntax.Written(ref) == text }
 	}
 	for _, network := range syntax.OfType[*syntax.Network](t.main.Statements) {
+		isOver := func(q *syntax.Quorum) bool { return q.Over != nil && q.Over.Text == network.Name.Text }
+		if !slices.ContainsFunc(syntax.OfType[*syntax.Quorum](t.main.Statements), isOver) {
+			continue
+		}
 		var nodes []*syntax.Ref
 		var added []string
 		var linkToLike string
@@ -33,7 +37,9 @@ func (t *Text) joinNetworks(name, like string) (edits []model.Edit) {
 				ends := []*syntax.Ref{c.From, c.To}
 				if i := slices.IndexFunc(ends, is(like)); i >= 0 {
 					added = append(added, t.sourceWith(c, ends[i], name))
-					linkToLike = t.sourceWith(c, ends[1-i], name)
+					if slices.Contains(sites, syntax.Written(ends[1-i])) {
+						linkToLike = t.sourceWith(c, ends[1-i], name)
+					}
 				}
 			}
 		}
@@ -53,17 +59,37 @@ func (t *Text) joinNetworks(name, like string) (edits []model.Edit) {
 	return edits
 }
 
+// sitesBeside returns the domains that have voters of a quorum together with the domain like.
+func (t *Text) sitesBeside(like string) (all []string) {
+	sys := t.original()
+	for node := range sys.Nodes {
+		if sys.Nodes[node].Kind != model.Quorum {
+			continue
+		}
+		var sites []string
+		for _, part := range sys.Inside(node) {
+			for place := sys.Parts[part].Place; place != model.None; place = sys.Parts[place].Place {
+				sites = append(sites, sys.Parts[place].Name)
+			}
+		}
+		if slices.Contains(sites, like) {
+			all = append(all, sites...)
+		}
+	}
+	return all
+}
+
 // joinNextOfArray is joinNetworks for one more member of the array of domains that is declared at place.
 func (t *Text) joinNextOfArray(place model.Pos) []model.Edit {
 	var last string
-	size := 0
+	var sites []string
 	for _, p := range t.original().Parts {
 		if p.Kind == model.Domain && startOf(p.Pos) == startOf(place) {
 			last = p.Name
-			size++
+			sites = append(sites, p.Name)
 		}
 	}
-	return t.joinNetworks(fmt.Sprintf("%s[%d]", model.Array(last), size+1), last)
+	return t.joinNetworks(fmt.Sprintf("%s[%d]", model.Array(last), len(sites)+1), last, sites)
 }
 
 // sourceWith returns the source of a clause with name in place of ref.

@@ -19,6 +19,9 @@ func TestAddedDomainJoinsNetwork(t *testing.T) {
 		sites + "network wan { nodes a, b«|, other-b»  partition b from rest" + rate + "«|  partition other-b from rest" + rate + "» }" + votes,
 		sites + "network wan {\n  nodes a, b«|, other-b»\n  link a - b fails" + rate + " # fiber\n" +
 			"«|  link a - other-b fails" + rate + "\n  link other-b - b fails" + rate + "\n»}" + votes,
+		sites + "domain hq" + body + "network wan { nodes hq, a, b«|, other-b»  link a - b fails" + rate + "  link hq - b never fails" +
+			"«|  link a - other-b fails" + rate + "  link hq - other-b never fails  link other-b - b fails" + rate + "» }" + votes,
+		sites + "network lan { nodes a, b }\nnetwork wan { nodes a, b«|, other-b» }" + votes,
 		sites + "network wan { nodes a, b }\nquorum q { voter x 1 in a, voter x 2 in «b|(b, other-b)» }",
 	} {
 		checkChange(t, model.AddSite, "", text, "b {", "voter x 2")

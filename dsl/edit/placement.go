@@ -151,7 +151,7 @@ func (t *Text) siteEdits(site model.Pos, replicas []model.Pos) []model.Edit {
 		}
 		edits = append(edits, model.Edit{At: span.ModelPos(), Text: text})
 	}
-	if joins := t.joinNetworks(name, like); joins != nil && t.addsErrors(t.Diagnostics(edits)) { // A quorum needs them.
+	if joins := t.joinNetworks(name, like, t.sitesBeside(like)); joins != nil && t.addsErrors(t.Diagnostics(edits)) { // A quorum needs them.
 		return append(edits, joins...)
 	}
 	return edits
