@@ -124,7 +124,7 @@ func (a *Analyzer) describeFix(rater *answer.Rater, fix *model.Improvement, all 
 func describeSubject(rater *answer.Rater, fix *model.Improvement) {
 	fix.IsOwn = isOwnFallback(rater, *fix)
 	if rater != nil && fix.Change == model.AddSite {
-		fix.SiteKind = rater.Text.KindOfDomain(fix.Subject.Pos)
+		fix.SiteKind = strings.TrimSuffix(rater.Text.KindOfDomain(fix.Subject.Pos), " like "+fix.Where)
 	}
 }
 
