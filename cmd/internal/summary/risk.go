@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/judge"
 	"nines/cmd/internal/words/lists"
@@ -40,6 +41,11 @@ func BriefRisk(r *judge.Risk) string {
 		return MissedWindows(missed, quantity.Brief)
 	}
 	return ""
+}
+
+// LabeledRisk is BriefRisk with SimulatedLabel in place of "about", for a narrow output.
+func LabeledRisk(r *judge.Risk) string {
+	return strings.Replace(BriefRisk(r), "about ", "", 1) + SimulatedLabel
 }
 
 // pageLines returns the lines about the pages in the result of an SLO.
