@@ -138,6 +138,7 @@ func TestPlanGoesOnlyAsFarAsNeeded(t *testing.T) {
 }
 
 // TestEngineersChoice checks what the plan for all requirements writes, where a less sensible plan would pass too.
+// A timeout of 300 ms and a switch of 2 h are such plans, because they leave too little of the budget.
 func TestEngineersChoice(t *testing.T) {
 	const (
 		search = "component search { fails every 90d repair 10m answers in lognormal(median 40ms, p99 600ms) }\n" +
@@ -149,9 +150,9 @@ func TestEngineersChoice(t *testing.T) {
 	)
 	quick := []string{"first timeout", "only instance", "cache server", "valve", "many replicas"}
 	for _, c := range []struct{ name, text, want string }{
-		{name: "shorter timeout", text: search + "service api { calls search timeout 2s }", want: "timeout 300ms"},
-		{name: "earlier retry", text: search + "service api { calls search timeout 2s retry 1 }", want: "timeout 300ms retry 1"},
-		{name: "first timeout", text: search + "service api { needs search }", want: "calls search timeout 300ms retry 1"},
+		{name: "shorter timeout", text: search + "service api { calls search timeout 2s }", want: "timeout 200ms"},
+		{name: "earlier retry", text: search + "service api { calls search timeout 2s retry 1 }", want: "timeout 200ms retry 1"},
+		{name: "first timeout", text: search + "service api { needs search }", want: "calls search timeout 200ms retry 1"},
 		{name: "only instance", text: "component vm { fails every 9d repair 1d }\nservice s { runs vm }\nslo s 99.998%", want: "vm x 5"},
 		{
 			name: "valve that also trips", want: "any of valve x 2",
@@ -161,7 +162,7 @@ func TestEngineersChoice(t *testing.T) {
 		{name: "active cache server", text: cached + "require feed.outages <= 1/y", want: "any of redis x 2"},
 		{name: "valve", text: valve + "system sif = valve\nrequire sif.unavailability <= 0.001", want: "any of valve x 2"},
 		{name: "required valve", text: valve + "require valve.unavailability <= 0.001", want: "any of valve-node x 2"},
-		{name: "some automation", text: manual + "require db.downtime <= 130m/y", want: "switch fixed(2h)"},
+		{name: "some automation", text: manual + "require db.downtime <= 130m/y", want: "switch fixed(90m)"},
 		{name: "much automation", text: manual + "require db.downtime <= 150s/y", want: "switch fixed(2m)"},
 		{ // 0.25^6 is 0.00024, and 0.25^7 is 0.00006.
 			name: "many replicas", want: "unit x 7",
