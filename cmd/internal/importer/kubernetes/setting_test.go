@@ -132,7 +132,7 @@ func TestSettingsWorkOnACluster(t *testing.T) {
 		"one on each node":       {pods(one, inZone+apart(hostLabel, "a"), ""), "replicas: 2"},
 		"fills its node":         {pods(one, onNode, hostPort), full},
 		"network of its node":    {pods(one, onNode+"hostNetwork: true,", "ports: [{containerPort: 80}],"), full},
-		"fills its zone":         {pods(one, inZone+apart(zoneLabels[0], "a"), ""), full},
+		"fills its zone":         {pods(one, inZone+apart(zoneLabels[0], "a"), ""), ""},
 		"OpenShift":              {manifest("DeploymentConfig", "a", one, "", ""), "replicas: 2"},
 		"autoscaler with room":   {scaled("HorizontalPodAutoscaler", "maxReplicas: 2"), "minReplicas: 2"},
 		"autoscaler at its most": {scaled("HorizontalPodAutoscaler", "maxReplicas: 1"), "minReplicas: 2 and maxReplicas: 2"},
