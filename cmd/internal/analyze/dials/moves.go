@@ -3,6 +3,7 @@ package dials
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"nines/cmd/internal/words/lists"
@@ -47,14 +48,23 @@ func (d *Dial) Fix(rung int) model.Improvement {
 }
 
 // tellApart makes those dials of the statement s that would have the same label name their clause, such as a link.
+// Further clauses of the same name get a number, as in `nines explain`.
 func tellApart(own []*Dial, s syntax.Statement) {
-	for _, alike := range lists.Group(own, func(d *Dial) [2]string { return [2]string{d.What, d.mode} }) {
-		clauseOf := func(d *Dial) string { return clauseName(s, d.Use) }
-		if len(alike) == 1 || len(lists.UniqueBy(alike, clauseOf)) == 1 {
+	label := func(d *Dial) [2]string { return [2]string{d.What, d.mode} }
+	use := func(d *Dial) model.Pos { return d.Use }
+	for _, alike := range lists.Group(own, label) {
+		if len(lists.UniqueBy(alike, use)) == 1 {
 			continue
 		}
 		for _, d := range alike {
-			d.mode = strings.Join(lists.WithoutEmpty(clauseOf(d), d.mode), ", ")
+			d.mode = strings.Join(lists.WithoutEmpty(clauseName(s, d.Use), d.mode), ", ")
+		}
+	}
+	for _, alike := range lists.Group(own, label) {
+		for i, ofClause := range lists.Group(alike, use)[1:] {
+			for _, d := range ofClause {
+				d.mode = strings.Join(lists.WithoutEmpty(d.mode, strconv.Itoa(i+2)), ": ")
+			}
 		}
 	}
 }

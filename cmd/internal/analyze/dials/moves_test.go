@@ -172,6 +172,7 @@ func TestLabelsDiffer(t *testing.T) {
 		ring + "partition a from rest every 1y repair 1h\npartition b from rest every 1y repair 1h }": {
 			"time to repair a partition of ring (a)", "time to repair a partition of ring (b)",
 		},
+		ring + "link a - b" + fails + fails + "}":                                      {"repair time of ring (link a - b)", "repair time of ring (link a - b: 2)"},
 		"component db {" + fails + "fails crash every 9d repair 1h }\nsystem top = db": {"repair time of db", "repair time of db (crash)"},
 		parts + "service top { needs a recovers in 5m, b recovers in 9m }":             {"recovery time of top (a)", "recovery time of top (b)"},
 	} {
