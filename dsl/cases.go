@@ -219,6 +219,7 @@ func (src *Source) addCases(b *builder, opts Options) {
 			if starts := b.firstTaken(t, func(s lower.Shortcut) bool { return s == lower.UnknownStarts }); starts != nil {
 				a = model.Assumption{Why: starts.Why(), Help: starts.Help} // Its cases are the widest.
 			}
+			a.LongRunOnly = b.firstTaken(t, func(s lower.Shortcut) bool { return s.Why() == model.RenewingHang }) != nil
 			unrepaired := b.unrepairedBelow(t)
 			a.Repairs = unrepaired != nil
 			a.OnlyRepairs = a.Repairs && !differsOtherwise[i]

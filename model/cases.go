@@ -59,6 +59,8 @@ type Assumption struct {
 	OnlyRepairs    bool // all cases differ only in such times
 	SeveralRepairs bool // more than one declaration has such a time
 
+	LongRunOnly bool // the worst case has only the right mean time to each failure, which bounds only the long run
+
 	Loads      bool    // some cases differ in a load
 	Degrades   bool    // with Loads: the target can be up without being fully healthy
 	OutageRate float64 // with Loads: the events per second that could start an outage

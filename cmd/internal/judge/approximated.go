@@ -39,6 +39,12 @@ func Qualified(r ErrorBasis, v model.Value) model.Value {
 // spanned returns v, a value of r.Target, with a range that holds for its cases and for all that lies between them. cases
 // has the same value for each case, or is nil if one lacks it. q is the requirement on v, or nil.
 func spanned(r ErrorBasis, q *model.Requirement, v model.Value, cases []model.Value) model.Value {
+	if r.Target.Assumes.LongRunOnly && v.Measure.DependsOnStart() {
+		if cases == nil || !v.Measure.MoreIsBetter() {
+			return r.Target.Span(v, nil)
+		}
+		cases = append(cases, model.Share(v.Measure, model.ProbOf(0)))
+	}
 	if peaksWithRepairs(&r.Target, q, v.Measure) {
 		worst, known := worstShare(r, q, v.Measure)
 		if !known {

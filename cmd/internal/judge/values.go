@@ -159,7 +159,7 @@ func CanonicalMeasure(m model.Measure) model.Measure {
 // MayHide reports whether wide bounds could hide a change of the measure m. Identical bounds can do so only for a
 // steady-state measure of a model that was edited.
 func (c Change) MayHide(m model.Measure, edited bool) bool {
-	isSteadyState := !m.TakesTime() && m != model.MTTF
+	isSteadyState := !m.DependsOnStart()
 	return !c.Precise && (!c.Identical || edited && isSteadyState)
 }
 

@@ -77,7 +77,7 @@ func (l *Graph) moveRandomHangs(part int) {
 // failure matters in the long run.
 func (l *Graph) boundRenewals(part int) {
 	p := &l.sys.Parts[part]
-	help := "Move the hangs of `" + p.Template + "` to a separate component."
+	help := "Leave out the hangs of `" + p.Template + "`, or move them to a separate component."
 	l.Take(renewingHang, l.leafIn(part), help)
 	l.ReportAt("N346", p.Modes[slices.IndexFunc(p.Modes, ages)].Pos,
 		"nines cannot keep the age of `%s` across its hangs, so the results get a range.", p.Template).

@@ -109,6 +109,8 @@ func between(v model.Value, extraDigits int) formatted {
 // only the other.
 func (s scale) formatBetween(low, high float64, extraDigits int) formatted {
 	switch {
+	case low <= 0 && math.IsInf(high, 1):
+		return formatted{text: "unknown", form: Unknown}
 	case low <= 0:
 		return s.formatBelow(high)
 	case math.IsInf(high, 1):

@@ -1,6 +1,7 @@
 package quantity
 
 import (
+	"math"
 	"testing"
 
 	"nines/model"
@@ -51,5 +52,12 @@ func TestUselessRangeInProse(t *testing.T) {
 	v := model.Value{Measure: model.Outages, Method: model.Approximate, Bounded: true, Value: 5, Low: 1, High: 50}
 	if Shown(v) != "unknown" || InProse(v) != Full.Shown(v) {
 		t.Errorf("got %q in a table and %q in a sentence", Shown(v), InProse(v))
+	}
+}
+
+func TestRangeWithoutEnds(t *testing.T) {
+	v := model.Value{Measure: model.MTTF, Method: model.Approximate, Value: 1e9, Bounded: true, High: math.Inf(1)}
+	if got := Full.Shown(v); got != "unknown" {
+		t.Errorf("got %q", got)
 	}
 }
