@@ -36,7 +36,7 @@ var (
 	}
 	staysOnSpare = model.Reading{
 		Reason: "a standby without `returns` may stay on its spare",
-		Help:   "If it fails back, add `returns`. Otherwise replace `fails to start` with `succeeds` in the standby.",
+		Help:   "If it fails back, add `returns`. Otherwise replace `fails to start` with `succeeds` in the standby, which counts for failovers in both directions.",
 	}
 )
 
@@ -46,7 +46,7 @@ func survivesAny(q *model.Requirement, _ float64) bool {
 
 // isLongRun selects the requirements that depend only on the mean time to each failure.
 func isLongRun(q *model.Requirement, _ float64) bool {
-	return q.Survives == nil && !q.Measure.TakesTime() && q.Measure != model.MTTF
+	return q.Survives == nil && !q.Measure.DependsOnStart()
 }
 
 // deciding returns e for a pattern that raises the given doubt.

@@ -12,7 +12,7 @@ import (
 // softUses finds `uses`, which means `optional`, in a service that has no `needs`.
 func (f *finder) softUses() {
 	for s, uses := range clauses[*syntax.Uses](f) {
-		if !syntax.Has[*syntax.Needs](clausesOf(s)) {
+		if !f.hasNeeds(s) {
 			f.addUses(s, uses)
 		}
 	}
@@ -27,10 +27,19 @@ func (f *finder) usesBesideNeeds() {
 	}
 	isOpen := func(need *syntax.Need) bool { return !hasChosen || !f.isOwnService(need) }
 	for s, uses := range clauses[*syntax.Uses](f) {
-		if syntax.Has[*syntax.Needs](clausesOf(s)) && slices.ContainsFunc(uses.Items, isOpen) {
+		if f.hasNeeds(s) && slices.ContainsFunc(uses.Items, isOpen) {
 			f.addUses(s, uses)
 		}
 	}
+}
+
+// hasNeeds reports whether s or its template has `needs`.
+func (f *finder) hasNeeds(s syntax.Statement) bool {
+	clauses := clausesOf(s)
+	if service, ok := s.(*syntax.Service); ok && service.Like != nil {
+		clauses = slices.Concat(clauses, clausesOf(f.declaration(service.Like)))
+	}
+	return syntax.Has[*syntax.Needs](clauses)
 }
 
 // addUses adds the reading in which a clause of s is `needs`, unless it is spelled `optional`.
