@@ -69,6 +69,7 @@ func TestPatternsWithoutDoubt(t *testing.T) {
 	const wear = "component c { fails every weibull(shape 3, mean 4y) repair 1d  fails every 60d repair 3m } service s { needs c }\n"
 	for _, text := range []string{
 		"service s { needs a  uses db } require s.downtime <= 26h/y",
+		"service base { needs a } service s like base { uses db } require s.downtime <= 26h/y",
 		"service s { runs a  optional db } require s.downtime <= 26h/y",
 		"service s { needs db hits 50% # [measured: 50%]\nneeds r hits 50% } service r { needs db } require s.downtime <= 3.5h/y",
 		"service cell { runs a  needs db } service s { runs cell x 2 } require s.downtime <= 1h/y",
@@ -203,6 +204,40 @@ func TestHangsOfAgingComponents(t *testing.T) {
 	want, _ := adviceOf(t, analyzerOf(t, load.Stdin, plain), true).Find(model.Unavailability)
 	if got, _ := x.Find(model.Unavailability); math.Abs(got.Value/want.Value-1) > 1e-3 {
 		t.Errorf("got %g, want %g", got.Value, want.Value)
+	}
+}
+
+// TestRenewingHangBoundsOnlyLongRun has an expiry after 90 d, which ends nearly every mission of 100 d. With a constant rate, a
+// third of them would succeed.
+func TestRenewingHangBoundsOnlyLongRun(t *testing.T) {
+	const text = `component cert { fails every fixed(90d) repair 4h  hangs every fixed(7d) for fixed(2s) }
+		service s { needs cert tolerates 5m }
+		require s.reliability(100d) >= 25%
+		require s.availability >= 99%`
+	if got := statusesOf(checkOf(t, text, CheckOptions{})); !slices.Equal(got, []model.Status{model.Undecided, model.Pass}) {
+		t.Errorf("got %v", got)
+	}
+}
+
+// TestUnplacedBesideEachZone checks that the verdict does not depend on the numbers of the zones.
+func TestUnplacedBesideEachZone(t *testing.T) {
+	for zone := 1; zone <= 3; zone++ {
+		text := fmt.Sprintf(`domain zone[3] { fails every 2y repair 2h }
+			component primary in zone[%d] { fails every 90d repair 1h }
+			service s { needs primary else db }
+			require s survives any zone`, zone)
+		if v := checkOf(t, openParts+text, CheckOptions{})[0]; v.Status != model.Undecided {
+			t.Errorf("zone %d: got %s", zone, v.Status)
+		}
+	}
+}
+
+// TestHangStaysSinglePoint checks that a comparison calls no hang cured if only the wear-out beside it changes.
+func TestHangStaysSinglePoint(t *testing.T) {
+	const text = "component p { fails every %s repair 30m  hangs every 7d for 20s }\nservice s { needs p }"
+	comparison, _ := compareBriefly(t, fmt.Sprintf(text, "weibull(shape 2, mean 60d)"), fmt.Sprintf(text, "60d"))
+	if len(comparison.Cuts) != 1 || !comparison.Cuts[0].Remains {
+		t.Errorf("got %+v", comparison.Cuts)
 	}
 }
 
