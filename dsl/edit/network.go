@@ -11,17 +11,14 @@ import (
 
 // This file connects an added failure domain to the networks of the main file.
 
-// joinNetworks returns the edits that give the domain name a place beside the domain like in each network of a quorum. It
-// gets the same links and partitions. Its link to like is a copy of the link between like and another of the sites.
+// joinNetworks returns the edits that give the domain name a place beside the domain like in each network of a quorum, and
+// in each that lists its whole array. It gets the same links and partitions. Its link to like is a copy of the link between
+// like and another of the sites.
 func (t *Text) joinNetworks(name, like string, sites []string) (edits []model.Edit) {
 	is := func(text string) func(*syntax.Ref) bool {
 		return func(ref *syntax.Ref) bool { return syntax.Written(ref) == text }
 	}
 	for _, network := range syntax.OfType[*syntax.Network](t.main.Statements) {
-		isOver := func(q *syntax.Quorum) bool { return q.Over != nil && q.Over.Text == network.Name.Text }
-		if !slices.ContainsFunc(syntax.OfType[*syntax.Quorum](t.main.Statements), isOver) {
-			continue
-		}
 		var nodes []*syntax.Ref
 		var added []string
 		var linkToLike string
@@ -43,7 +40,10 @@ func (t *Text) joinNetworks(name, like string, sites []string) (edits []model.Ed
 				}
 			}
 		}
-		if slices.ContainsFunc(nodes, is(name)) {
+		isOver := func(q *syntax.Quorum) bool { return q.Over != nil && q.Over.Text == network.Name.Text }
+		hasQuorum := slices.ContainsFunc(syntax.OfType[*syntax.Quorum](t.main.Statements), isOver)
+		hasArray := slices.ContainsFunc(nodes, is(model.Array(name)))
+		if !hasQuorum && !hasArray || slices.ContainsFunc(nodes, is(name)) {
 			continue
 		}
 		if slices.ContainsFunc(nodes, is(like)) {

@@ -37,6 +37,11 @@ func TestAddedDomainJoinsNetwork(t *testing.T) {
 	}
 }
 
+func TestGrownArrayStaysConnected(t *testing.T) {
+	checkChange(t, model.AddDomain, "", "domain az[«2|3»]"+body+"component voter"+body+"quorum q { voter x 3 in az }\n"+
+		"network lan { nodes az  link az[2] - az[1] never fails«|  link az[3] - az[1] never fails  link az[2] - az[3] never fails» }", "az")
+}
+
 func TestFurtherSpare(t *testing.T) {
 	for _, members := range []string{"2 of (a, b, spare«| x 2»)", "a, b, spare«| x 2»"} {
 		checkChange(t, model.OneMore, "30s", "component a, b, spare"+body+"standby s { "+members+"  cold }", "spare")

@@ -51,6 +51,7 @@ func TestEdits(t *testing.T) {
 		{source: "component a, b { fails every 9d }\nstandby top { a, b  cold }", what: "number of b", want: "{ a, b x 2  cold }"},
 		{source: "component a, b { fails every 9d }\nstandby top { a, b  cold }", what: "number of a"},
 		{source: "component a, b { fails every 9d }\ncomponent c[2] { fails every 9d }\nstandby top { 2 of (a, b, c)  cold }", what: "number of", want: "c[3]"},
+		{source: "component c[2] { fails every 9d }\nstandby top { c  cold }", what: "number of", want: "c[3]"},
 		{source: "component a { fails every 9d }\ncomponent c[2] { fails every 9d }\nstandby top { a, c[1]  cold }", what: "number of"},
 
 		// A param changes in its declaration only if nothing else depends on it.
