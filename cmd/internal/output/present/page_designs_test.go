@@ -2,6 +2,7 @@ package present
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"nines/cmd/internal/analyze"
@@ -42,6 +43,23 @@ func TestReviewOfTarget(t *testing.T) {
 	}
 	if len(r.Charts) != 1 {
 		t.Errorf("got %d charts, want 1", len(r.Charts))
+	}
+}
+
+func TestReviewStatesAssumedRepairs(t *testing.T) {
+	const design = "component east, west { availability 99.75%% }\nstandby shop { east, west  switch %s }\n"
+	r, err := reviewOf(t, PageOptions{Allowed: 0.001}, fmt.Sprintf(design, "10m"), fmt.Sprintf(design, "30s"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var page strings.Builder
+	if err := r.HTML(&page); err != nil {
+		t.Fatal(err)
+	}
+	_, fromTable, _ := strings.Cut(page.String(), "DOWN/YEAR TODAY")
+	opening, _, _ := strings.Cut(fromTable, "All designs today")
+	if !strings.Contains(opening, "may already be met") || !strings.Contains(opening, "each missing repair time") {
+		t.Errorf("got the opening %s", opening)
 	}
 }
 

@@ -137,6 +137,8 @@ func (d Design) planText() string {
 	switch {
 	case !d.hasWholePlan() && q.Status == model.Pass:
 		return "none" + d.chanceIfAtRisk(q)
+	case !d.hasWholePlan() && q.Status == model.Undecided:
+		return "none; the target may already be met"
 	case !d.hasWholePlan():
 		return "no plan was found"
 	case d.needsLowerRates():

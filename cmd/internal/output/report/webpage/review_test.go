@@ -136,6 +136,7 @@ func TestPlansInReview(t *testing.T) {
 		{met, model.Fail, judge.WholePlan{Status: model.Pass, Changes: one, IsUnconfirmed: true},
 			"a meets " + goal + " today, while b misses it", "add a second db", model.Undecided},
 		{met, model.Fail, judge.WholePlan{Status: model.Fail}, "a meets " + goal + " today, while b misses it", "no plan was found", ""},
+		{met, model.Undecided, judge.WholePlan{Status: model.Undecided}, "a meets " + goal + " today, while b may miss it", "none; the target may", ""},
 	} {
 		d := planned("b", c.today, c.whole)
 		if got := reviewOf(c.first, d).conclusion().Verdict; got != keepPercent("For shop, "+c.verdict+".") {
