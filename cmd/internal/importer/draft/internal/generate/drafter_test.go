@@ -88,3 +88,15 @@ func TestPatches(t *testing.T) {
 		}
 	}
 }
+
+// A cluster keeps the form that it has in the model, so that its advice still applies.
+func TestWrappedQuorumStays(t *testing.T) {
+	for declared, want := range map[string]string{"": "quorum etcd {", "quorum": "quorum etcd-members {"} {
+		d := NewDrafter(&topology.Topology{Platform: topology.Compose})
+		d.called["etcd"] = true
+		d.Declared["etcd-members"] = declared
+		if got := d.Declaration(&topology.Service{Name: "etcd", Instances: 3, Agreement: topology.Majority}); !strings.HasPrefix(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
