@@ -46,7 +46,7 @@ func nameOf(version, executable string) string {
 }
 
 // versionNumber is the version of nines. The release workflow checks that the tag agrees with it.
-const versionNumber = "1.10.0"
+const versionNumber = "1.11.0"
 
 // Version returns the version of the running program, such as "1.1.0 (commit 1a2b3c4d)".
 func Version() string { return versionOf(buildInfo()) }
