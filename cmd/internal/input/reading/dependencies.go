@@ -33,13 +33,18 @@ func (f *finder) usesBesideNeeds() {
 	}
 }
 
-// hasNeeds reports whether s or its template has `needs`.
+// hasNeeds reports whether s or one of its templates has `needs`.
 func (f *finder) hasNeeds(s syntax.Statement) bool {
-	clauses := clausesOf(s)
-	if service, ok := s.(*syntax.Service); ok && service.Like != nil {
-		clauses = slices.Concat(clauses, clausesOf(f.declaration(service.Like)))
+	var seen []syntax.Statement // A template in another file can have the name of its user.
+	for !syntax.Has[*syntax.Needs](clausesOf(s)) {
+		service, ok := s.(*syntax.Service)
+		if !ok || service.Like == nil || slices.Contains(seen, s) {
+			return false
+		}
+		seen = append(seen, s)
+		s = f.declaration(service.Like)
 	}
-	return syntax.Has[*syntax.Needs](clauses)
+	return true
 }
 
 // addUses adds the reading in which a clause of s is `needs`, unless it is spelled `optional`.
