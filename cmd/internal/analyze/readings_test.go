@@ -69,7 +69,7 @@ func TestPatternsWithoutDoubt(t *testing.T) {
 	const wear = "component c { fails every weibull(shape 3, mean 4y) repair 1d  fails every 60d repair 3m } service s { needs c }\n"
 	for _, text := range []string{
 		"service s { needs a  uses db } require s.downtime <= 26h/y",
-		"service base { needs a } service s like base { uses db } require s.downtime <= 26h/y",
+		"service base { needs a } service mid like base { } service s like mid { uses db } require s.downtime <= 26h/y",
 		"service s { runs a  optional db } require s.downtime <= 26h/y",
 		"service s { needs db hits 50% # [measured: 50%]\nneeds r hits 50% } service r { needs db } require s.downtime <= 3.5h/y",
 		"service cell { runs a  needs db } service s { runs cell x 2 } require s.downtime <= 1h/y",
@@ -208,14 +208,28 @@ func TestHangsOfAgingComponents(t *testing.T) {
 }
 
 // TestRenewingHangBoundsOnlyLongRun has an expiry after 90 d, which ends nearly every mission of 100 d. With a constant rate, a
-// third of them would succeed.
+// third of them would succeed. It also spoils a third of all months, and not 28 %.
 func TestRenewingHangBoundsOnlyLongRun(t *testing.T) {
 	const text = `component cert { fails every fixed(90d) repair 4h  hangs every fixed(7d) for fixed(2s) }
 		service s { needs cert tolerates 5m }
 		require s.reliability(100d) >= 25%
+		require s.availability >= 99.9% in 30d with 70%
 		require s.availability >= 99%`
-	if got := statusesOf(checkOf(t, text, CheckOptions{})); !slices.Equal(got, []model.Status{model.Undecided, model.Pass}) {
+	want := []model.Status{model.Undecided, model.Undecided, model.Pass}
+	if got := statusesOf(checkOf(t, text, CheckOptions{})); !slices.Equal(got, want) {
 		t.Errorf("got %v", got)
+	}
+}
+
+// TestRenewingHangBoundsNoLife has two disks that are almost sure to wear out within the mission.
+func TestRenewingHangBoundsNoLife(t *testing.T) {
+	const text = `mission 3y
+		component disk { fails every weibull(shape 4, mean 1y) no repair  hangs every 100d for 2s }
+		standby pair { disk x 2 cold }
+		service s { needs pair tolerates 5m }
+		require s.outages <= 9/y`
+	if v := checkOf(t, text, CheckOptions{})[0]; v.Status != model.Undecided {
+		t.Errorf("got %s", v.Status)
 	}
 }
 

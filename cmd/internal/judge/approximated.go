@@ -1,6 +1,8 @@
 package judge
 
 import (
+	"math"
+
 	"nines/model"
 )
 
@@ -39,11 +41,8 @@ func Qualified(r ErrorBasis, v model.Value) model.Value {
 // spanned returns v, a value of r.Target, with a range that holds for its cases and for all that lies between them. cases
 // has the same value for each case, or is nil if one lacks it. q is the requirement on v, or nil.
 func spanned(r ErrorBasis, q *model.Requirement, v model.Value, cases []model.Value) model.Value {
-	if r.Target.Assumes.LongRunOnly && v.Measure.DependsOnStart() {
-		if cases == nil || !v.Measure.MoreIsBetter() {
-			return r.Target.Span(v, nil)
-		}
-		cases = append(cases, model.Share(v.Measure, model.ProbOf(0)))
+	if r.Target.Assumes.LongRunOnly && (v.Measure.DependsOnStart() || v.Measure == model.Met) {
+		return r.Target.Span(v, extremesOf(v))
 	}
 	if peaksWithRepairs(&r.Target, q, v.Measure) {
 		worst, known := worstShare(r, q, v.Measure)
@@ -56,6 +55,14 @@ func spanned(r ErrorBasis, q *model.Requirement, v model.Value, cases []model.Va
 		cases = append(cases, worst)
 	}
 	return r.Target.Span(v, withLoadsBetween(r, v, cases))
+}
+
+// extremesOf returns the least and the greatest value of the measure of v.
+func extremesOf(v model.Value) []model.Value {
+	if v.Measure.NearOne() {
+		return []model.Value{model.Share(v.Measure, model.ProbOf(0)), model.Share(v.Measure, model.ProbOf(1))}
+	}
+	return []model.Value{extreme(v, 0), extreme(v, math.Inf(1))}
 }
 
 // widened returns v, a value of r.Target, with the part of its error that no case shows.

@@ -94,7 +94,9 @@ func spanCases(basis ErrorBasis, v *model.Verdict) {
 		}
 		return values
 	}
-	if v.Value != nil {
+	if v.Value != nil && v.OverLife && basis.Target.Assumes.LongRunOnly {
+		v.Value = new(basis.Target.Span(*v.Value, extremesOf(*v.Value)))
+	} else if v.Value != nil {
 		v.Value = new(spanned(basis, v.Requirement, *v.Value, inCases(func(c model.Verdict) *model.Value { return c.Value })))
 	}
 	if v.LongOutages == nil {

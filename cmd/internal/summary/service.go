@@ -40,6 +40,8 @@ func (s Service) asPrinted(detail quantity.Detail) Service {
 func (s *Service) howToGet(m model.Measure) string {
 	for _, v := range s.tooWide {
 		switch {
+		case v.Measure == m && v.SpansCases():
+			return ""
 		case v.Measure == m && v.Method == model.Simulated:
 			return "run `nines simulate --time 1m`"
 		case v.Measure == m:

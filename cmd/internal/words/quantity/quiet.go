@@ -249,10 +249,11 @@ func AsPartOf(v, total model.Value) (part model.Value, ok bool) {
 // uselessRatio is the ratio between the bounds of a value above which its range tells a reader nothing.
 const uselessRatio = 10
 
-// SaysNothing reports whether v is a share whose cases cover nearly all possible values, such as 0 to 100 %.
+// SaysNothing reports whether the cases of v cover nearly all possible values, such as 0 to 100 %.
 func SaysNothing(v model.Value) bool {
 	const widest = 0.9
-	return v.Measure.Unit() == probabilityUnit && v.Measure != model.Nines && v.SpansCases() && v.High-v.Low > widest
+	isShare := v.Measure.Unit() == probabilityUnit && v.Measure != model.Nines
+	return v.SpansCases() && (isShare && v.High-v.Low > widest || v.Low <= 0 && !Finite(v.High))
 }
 
 // isUseless reports whether the bounds of v are so far apart that it counts as unknown. A range stays useful if even
