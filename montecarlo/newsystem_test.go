@@ -43,7 +43,9 @@ func TestMissionsAllowForUnseenFailures(t *testing.T) {
 			opts := Options{Runs: 100, Seed: seed, Confidence: 0.999, Targets: []string{"s"}}
 			opts.Measures = []model.Measure{model.IntervalAvailability}
 			got, _ := simulate(t, sys, opts).Results[0].Find(model.IntervalAvailability)
-			if got.Complement.High < want {
+			// 100 runs can miss about 7 failures, each for at most the whole mission.
+			isTooWide := got.Complement.Value < 1e-4 && got.Complement.High > 0.2
+			if got.Complement.High < want || isTooWide {
 				t.Errorf("%s\ngot %+v, want %g", c.text, got.Complement, want)
 			}
 			verdicts, _, err := Decide(t.Context(), sys, []*model.Requirement{&sys.Requirements[0]}, opts)

@@ -64,6 +64,15 @@ func TestMargin(t *testing.T) {
 	}
 }
 
+func TestEachGoalGetsMargin(t *testing.T) {
+	roomy := rule{text: otherLimit, excess: func(design) float64 { return 0.5 }, simulated: true}
+	s := start(t, optionsForModel(t, plain, simulated(repairWithin(4.1)), roomy))
+	s.goals = s.Wanted
+	if got := namesOf(s.withMargin(s.steps(t, "a repair 4h"))); got != "a repair 3h" {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestMarginBreaksNoRequirement(t *testing.T) {
 	notTooFast := rule{text: otherLimit, excess: func(d design) float64 { return 4 / d.repairA }}
 	s := start(t, optionsForModel(t, plain, simulated(repairWithin(4.1)), notTooFast))
