@@ -235,3 +235,23 @@ func TestUnseenInMissions(t *testing.T) {
 		t.Errorf("got %+v, want %g", got.Complement, want)
 	}
 }
+
+// TestFewRunsThatTie has runs with about one outage each, so all four often have the same number. The pods add many
+// harmless events, which are no evidence.
+func TestFewRunsThatTie(t *testing.T) {
+	sys := simtest.Load(t, `component db { fails every 10d repair fixed(1h) }
+		component pod { fails every 1d repair 30s }
+		service s { needs db, any of pod x 12 }`)
+	const want = model.Year / (241 * 3600)
+	misses := 0
+	for seed := range uint64(200) {
+		opts := Options{Method: Plain, Runs: 4, Horizon: 18 * 86400, Seed: seed, Confidence: 0.999, Workers: 1}
+		opts.Measures = []model.Measure{model.Outages}
+		if got, _ := simulate(t, sys, opts).Results[0].Find(model.Outages); got.Low > want || got.High < want {
+			misses++
+		}
+	}
+	if misses > 1 {
+		t.Errorf("%d of 200 intervals miss %g", misses, want)
+	}
+}
