@@ -92,6 +92,15 @@ func TestDurability(t *testing.T) {
 	}
 }
 
+// TestDataThatMaySurvive has copies that can stop for good with their data intact, so a loss is never certain.
+func TestDataThatMaySurvive(t *testing.T) {
+	sys := parse(t, `component c { fails every 181d no repair  fails every 13d repair 35h loses data }
+		store s { c x 3 read 1 write 2 }
+		common cause 10% among s`)
+	r := evaluateAll(t, sys, analytic.Options{Targets: []string{"s"}, Measures: []model.Measure{model.DataLoss}})[0]
+	exactly(t, r, 1e-9, map[model.Measure]float64{model.DataLoss: newOracle(t, sys).value(r.Target, model.DataLoss, 0).Value})
+}
+
 // A countdown is a context that is canceled after Err has been called a given number of times.
 type countdown struct {
 	context.Context

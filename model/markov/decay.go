@@ -32,8 +32,12 @@ func (d *Decay) Survival(t float64) (p, err float64) {
 
 // Decay returns the exponential tail of the time until the target is first entered.
 //
-// The error wraps ErrWork if the two slowest decay rates are too close to separate. Other errors are as for Passage.
+// The error wraps ErrWork if the two slowest decay rates are too close to separate, or if the chain may never enter the
+// target. Other errors are as for Passage.
 func (r *Passage) Decay() (*Decay, error) {
+	if r.Miss > 0 {
+		return nil, fmt.Errorf("%w: the target may never be entered", ErrWork)
+	}
 	system := r.beforeTarget // the linear system for the time spent in each state on the way to the target
 	for k, state := range system.states {
 		system.start[k] = r.initial[state]
