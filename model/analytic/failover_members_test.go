@@ -2,6 +2,7 @@ package analytic_test
 
 import (
 	"fmt"
+	"math"
 	"testing"
 
 	"nines/model"
@@ -37,6 +38,23 @@ func TestFailureModesOfAMemberAddUp(t *testing.T) {
 			if got := valueOfS(t, text, measure); !near(got.Value, want, 0.02) {
 				t.Errorf("%s: got %s, want %g, for\n%s", measure, modeltest.Text(got), want, clauses)
 			}
+		}
+	}
+}
+
+// TestFewRepairsOutlastDetection has a regular repair that usually ends before it is detected. Only its tail causes failovers.
+func TestFewRepairsOutlastDetection(t *testing.T) {
+	for repair, outlasts := range map[string]float64{
+		"weibull(shape 2, scale 6m)": math.Exp(-14.0 * 14 / 36),
+		"fixed(6m)":                  0,
+	} {
+		text := fmt.Sprintf(`component box { fails every 71h repair %s }
+			component vm { fails every 90000d repair 1h }
+			service dr { needs vm }
+			standby s { box, dr  detect 14m  switch 10s  returns }`, repair)
+		want := outlasts * model.Year / (71 * 60 * minute)
+		if got := valueOfS(t, text, model.Takeovers); math.Abs(got.Value-want) > 0.02*want {
+			t.Errorf("%s: got %s, want %g", repair, modeltest.Text(got), want)
 		}
 	}
 }

@@ -167,7 +167,8 @@ func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older
 	// Solve this for older, in place.
 	older = downTwice
 	for k := range older {
-		older[k] = max(0, downTwice[k]-down*down) / (1 - down)
+		const rounding = 1 + 1e-6 // so that no outage seems to outlast a fixed repair
+		older[k] = max(0, downTwice[k]-rounding*down*down) / (1 - down)
 	}
 	return older, rough, err
 }
