@@ -221,13 +221,13 @@ func TestRenewingHangBoundsOnlyLongRun(t *testing.T) {
 	}
 }
 
-// TestRenewingHangBoundsNoLife has two disks that are almost sure to wear out within the mission.
+// TestRenewingHangBoundsNoLife has two disks that wear out after about two years, which is 0.5 outages a year.
 func TestRenewingHangBoundsNoLife(t *testing.T) {
 	const text = `mission 3y
 		component disk { fails every weibull(shape 4, mean 1y) no repair  hangs every 100d for 2s }
 		standby pair { disk x 2 cold }
 		service s { needs pair tolerates 5m }
-		require s.outages <= 9/y`
+		require s.outages <= 0.45/y`
 	if v := checkOf(t, text, CheckOptions{})[0]; v.Status != model.Undecided {
 		t.Errorf("got %s", v.Status)
 	}
