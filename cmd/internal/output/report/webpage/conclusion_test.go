@@ -97,6 +97,23 @@ func TestConclusionOnTarget(t *testing.T) {
 	}
 }
 
+func TestUnlistedWish(t *testing.T) {
+	change := func(kind model.Change) judge.PlannedChange {
+		return judge.PlannedChange{Step: model.Step{Improvement: model.Improvement{Subject: model.Event{Name: "db"}, Change: kind}}}
+	}
+	answer := designOf(t, "a").Answer
+	replica, wish := change(model.OneMore), change(model.HalfRepair)
+	for want, changes := range map[string][]judge.PlannedChange{
+		"; 2 more changes in the plan below":                    {wish, replica, replica},
+		"; 2 more changes in the plan below, if you find a way": {replica, replica, wish},
+	} {
+		p := &Page{Improved: &plans.Improved{Report: *answer, Whole: &judge.WholePlan{System: answer.System, Changes: changes}}}
+		if got := p.firstActions(1); !strings.HasSuffix(got, want) {
+			t.Errorf("got %q, want the end %q", got, want)
+		}
+	}
+}
+
 func TestWhyUndecided(t *testing.T) {
 	assumed := model.AssumedRepair.Note()
 	for q, want := range map[*report.Requirement]string{
