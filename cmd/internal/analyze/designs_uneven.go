@@ -195,10 +195,10 @@ func (c contender) unsharedListed(rival contender) (total float64) {
 	return total
 }
 
-// unshared names the stated availabilities of c, the costliest first. It leaves out those that cost rival about as much,
-// such as that of a CDN in front of both designs. Each availability of rival offsets at most one, and its namesake first.
+// unshared names the stated availabilities of c, the costliest first. It leaves out those that rival has too, such as
+// that of a CDN in front of both designs. One with another name must cost rival about as much, and offsets at most one.
 func (c contender) unshared(rival contender) []string {
-	hasNamesake := func(name string) bool { return areAlike(c.stated[name], rival.stated[name]) }
+	hasNamesake := func(name string) bool { return c.stated[name] > 0 && rival.stated[name] > 0 }
 	others := slices.DeleteFunc(rival.costliestFirst(), hasNamesake)
 	var names []string
 	for _, name := range slices.DeleteFunc(c.costliestFirst(), hasNamesake) {

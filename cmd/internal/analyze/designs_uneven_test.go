@@ -142,6 +142,9 @@ func TestUnevenNotes(t *testing.T) {
 		"only a shared SLA": {
 			[]string{"component db { fails every 9999h repair 1h }" + withCDN, "component db { fails every 99h repair 1h }" + withCDN}, "",
 		},
+		"the same SLA with a spare": {
+			[]string{managed, "component db { availability 99.9% repair 1h } standby pair { db x 2 switch 1m } service shop { needs pair }"}, "",
+		},
 		"never repaired": {[]string{"component db { fails every 1y }" + shop, managed}, ""},
 	} {
 		got := unevenText(t, "N240", c.texts...)
@@ -254,12 +257,12 @@ func TestIsUnevenBeside(t *testing.T) {
 		"mostly listed":        {with(11, downtimes{"db": 10}), with(1, nil), false},
 		"two that add up":      {with(9, downtimes{"db": 5, "mq": 5}), with(1, nil), true},
 		"a similar namesake":   {with(1, downtimes{"db": 10}), with(99, downtimes{"db": 14}), false},
-		"another namesake":     {with(1, downtimes{"db": 10}), with(99, downtimes{"db": 16}), true},
+		"another namesake":     {with(1, downtimes{"db": 10}), with(99, downtimes{"db": 16}), false},
 		"a similar other name": {with(1, downtimes{"db": 14}), with(99, downtimes{"pg": 10}), false},
 		"another other name":   {with(1, downtimes{"db": 16}), with(99, downtimes{"pg": 10}), true},
-		"both have db":         {with(2, downtimes{"db": 10}), with(99, downtimes{"db": 1, "pg": 10}), true},
+		"both have db":         {with(2, downtimes{"db": 10}), with(99, downtimes{"db": 1, "pg": 10}), false},
 		"both have pg":         {with(2, downtimes{"db": 10, "pg": 1}), with(99, downtimes{"pg": 10}), true},
-		"a stated rival":       {with(1, downtimes{"db": 10}), with(15, downtimes{"db": 16}), false},
+		"a stated rival":       {with(1, downtimes{"db": 10}), with(15, downtimes{"pg": 16}), false},
 	} {
 		if got := c.own.isUnevenBeside(c.rival); got != c.want {
 			t.Errorf("%s: got %t", name, got)
